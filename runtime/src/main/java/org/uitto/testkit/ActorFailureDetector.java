@@ -23,7 +23,7 @@ final class ActorFailureDetector extends Logging.StandardOutLogger {
         SystemMessage message = mailbox.isClosed() ? null : mailbox.systemQueueGet();
         while (message != null) {
             if (message instanceof Failed failed
-                    && !world.isGhost(failed.child().path())) {
+                    && !world.isCrashed(failed.child().path())) {
                 world.fail(new ActorFailure(failed.child(), failed.cause()));
             }
             message = message.next();

@@ -57,7 +57,7 @@ public record ClientHistory(List<String> lines, int okCount, int failCount, int 
             throw new IllegalArgumentException("A history needs at least 1 operation, not " + operations);
         }
         RaftSimulation.Recorded recorded = RaftSimulation.record(
-                seed, operations, world -> Swarm.drawn(world).with(workloads(world.random("history"))));
+                seed, operations, world -> RunSetup.generate(world).with(workloads(world.random("history"))));
         Map<String, Integer> numbers = new HashMap<>();
         List<String> lines = new ArrayList<>();
         Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
@@ -106,7 +106,7 @@ public record ClientHistory(List<String> lines, int okCount, int failCount, int 
         List<String> keys() {
             if (clientCount == MAX_CLIENTS_PER_KEY) {
                 clientCount = 0;
-                keys = Swarm.keys(nextKey[0], KEYS_PER_POOL);
+                keys = RunSetup.keys(nextKey[0], KEYS_PER_POOL);
                 nextKey[0] += KEYS_PER_POOL;
             }
             clientCount++;

@@ -15,7 +15,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.behavior.StateGuard;
 import org.uitto.testkit.Finding.Kind;
-import org.uitto.testkit.UserValues.Print;
+import org.uitto.testkit.ValueComparator.Fingerprint;
 
 /**
  * Checks every call of a behavior's handlers in one run. Handlers must not mutate the state that they are given, give
@@ -26,7 +26,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     private static final int MAX_REPLAYED_EVENTS = 100;
 
     private final String name;
-    private final UserValues values;
+    private final ValueComparator values;
     private final Consumer<Finding> report;
     private final Supplier<List<String>> replied;
     private final IntSupplier scheduledCount;
@@ -35,7 +35,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     private final List<Applied<Event, State>> applied = new ArrayList<>();
 
     /** A state's fingerprint when it was first seen, and where that was. */
-    private record TrackedState(Print print, String source) {}
+    private record TrackedState(Fingerprint print, String source) {}
 
     /** An event, with the states before and after it. */
     record Applied<Event, State>(State before, Event event, State after) {}
@@ -49,7 +49,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
      */
     HandlerChecker(
             String name,
-            UserValues values,
+            ValueComparator values,
             Consumer<Finding> report,
             Supplier<List<String>> replied,
             IntSupplier scheduledCount) {
@@ -97,7 +97,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     @Override
     public Effect<Event, State> command(State state, Command command, CommandHandler<Command, Event, State> handler) {
         String description = ValueFormatter.text(command);
-        Print before = track(state, "it was given to the command handler for " + description);
+        Fingerprint before = track(state, "it was given to the command handler for " + description);
         List<String> repliedBefore = replied.get();
         int scheduledBefore = scheduledCount.getAsInt();
         try {
@@ -112,11 +112,11 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     @Override
     public State event(State state, Event event, EventHandler<State, Event> handler) {
         String description = ValueFormatter.text(event);
-        Print stateBefore = track(state, "it was given to the event handler for " + description);
-        Print eventBefore = values.print(event);
+        Fingerprint stateBefore = track(state, "it was given to the event handler for " + description);
+        Fingerprint eventBefore = values.fingerprint(event);
         State after = handler.apply(state, event);
         requireUnchanged(state, stateBefore, "The event handler of " + name + " changes the state, on " + description);
-        if (!values.print(event).matches(eventBefore)) {
+        if (!values.fingerprint(event).matches(eventBefore)) {
             report.accept(new Finding(
                     Kind.STATE_CHANGED,
                     "The event handler of " + name + " changes the event " + eventBefore.text() + ": afterwards it is "
@@ -149,19 +149,19 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     /** Returns a finding if any recent state was mutated after it was first seen. */
     Optional<Finding> changedState() {
         return remembered.stream()
-                .flatMap(state -> changedState(state, values.print(state)).stream())
+                .flatMap(state -> changedState(state, values.fingerprint(state)).stream())
                 .findFirst();
     }
 
-    private Optional<Finding> changedState(Object state, Print now) {
+    private Optional<Finding> changedState(Object state, Fingerprint now) {
         return Optional.ofNullable(known.get(state))
                 .filter(earlier -> !earlier.print().matches(now))
                 .map(earlier -> changed(
                         "A state of " + name + " was changed after it had been handed out", earlier, now.text()));
     }
 
-    private Print track(State state, String as) {
-        Print now = values.print(state);
+    private Fingerprint track(State state, String as) {
+        Fingerprint now = values.fingerprint(state);
         changedState(state, now).ifPresent(report);
         if (!known.containsKey(state)) {
             remember(state, as);
@@ -169,8 +169,8 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
         return now;
     }
 
-    private void requireUnchanged(State state, Print before, String problem) {
-        Print now = values.print(state);
+    private void requireUnchanged(State state, Fingerprint before, String problem) {
+        Fingerprint now = values.fingerprint(state);
         if (!now.matches(before)) {
             report.accept(changed(problem, new TrackedState(before, "it was given to the handler"), now.text()));
         }
@@ -207,7 +207,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     }
 
     private void remember(Object state, String source) {
-        if (state != null && known.put(state, new TrackedState(values.print(state), source)) == null) {
+        if (state != null && known.put(state, new TrackedState(values.fingerprint(state), source)) == null) {
             remembered.add(state);
             if (remembered.size() > MAX_TRACKED_STATES) {
                 known.remove(remembered.remove());

@@ -29,7 +29,7 @@ public final class Models {
             @Override
             LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
-                    UserValues values,
+                    ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityChecker<>(new HandlerModel<>(Rehearsal.of(behavior), values, part), stepLimit)
@@ -44,7 +44,7 @@ public final class Models {
             @Override
             LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
-                    UserValues values,
+                    ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityChecker<>(new UserModelAdapter<>(model, values), stepLimit).check(history);
@@ -62,7 +62,7 @@ public final class Models {
             @Override
             LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
-                    UserValues values,
+                    ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityVerdict.Linearizable();
@@ -72,7 +72,9 @@ public final class Models {
 
     /** A model made of a behavior's own handlers. */
     private record HandlerModel<Command, Event, State>(
-            Rehearsal<? super Command, Event, State> rehearsal, UserValues values, Function<? super Command, ?> part)
+            Rehearsal<? super Command, Event, State> rehearsal,
+            ValueComparator values,
+            Function<? super Command, ?> part)
             implements SequentialModel<State, SentCommand<Command>, SequentialSemantics.Reply> {
         @Override
         public State initial() {
@@ -108,7 +110,8 @@ public final class Models {
     }
 
     /** Adapts a user's model. */
-    private record UserModelAdapter<State, Command>(SequentialModel<State, Command, Object> model, UserValues values)
+    private record UserModelAdapter<State, Command>(
+            SequentialModel<State, Command, Object> model, ValueComparator values)
             implements SequentialModel<State, SentCommand<Command>, SequentialSemantics.Reply> {
         @Override
         public State initial() {

@@ -66,7 +66,7 @@ public final class ProtocolTraceRun {
      */
     public static List<String> lines(long seed, int maxEvents) {
         List<TraceEvent> events = events(seed, maxEvents, InjectedBug.NONE);
-        TraceSpecification.follow(events);
+        TraceSpecification.validate(events);
         return LongStream.range(0, events.size())
                 .mapToObj(number -> events.get((int) number).json(number + 1))
                 .toList();
@@ -108,7 +108,7 @@ public final class ProtocolTraceRun {
         NODES.forEach(this::start);
         await("enough replication before a crash", () -> leaderCount > 0 && trace.size() >= maxEvents * 35 / 100);
         NodeId victim = random.chance(0.6) ? latestLeader : NODES.get(random.below(NODES.size()));
-        await("a moment with no disk write in flight", () -> trace.of(victim).isQuiet());
+        await("a moment with no disk write in flight", () -> trace.of(victim).isIdle());
         world.node(victim).kill();
         long before = leaderCount;
         await(

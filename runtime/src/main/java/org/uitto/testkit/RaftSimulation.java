@@ -32,7 +32,7 @@ public final class RaftSimulation {
 
     private final RandomPlan plan;
     private final World world;
-    private final Swarm swarm;
+    private final RunSetup swarm;
     private final InjectedBug bug;
     private final Coverage coverage = new Coverage();
     private final SimulatedSystem system;
@@ -119,7 +119,7 @@ public final class RaftSimulation {
             @Nullable Report report) implements Shrinker.Run {}
 
     private RaftSimulation(
-            RandomPlan plan, InjectedBug bug, Function<World, Swarm> setup, FaultGenerator.Intensity intensity) {
+            RandomPlan plan, InjectedBug bug, Function<World, RunSetup> setup, FaultGenerator.Intensity intensity) {
         this.plan = plan;
         this.world = plan.world();
         this.swarm = setup.apply(world);
@@ -155,7 +155,7 @@ public final class RaftSimulation {
     }
 
     private static RaftSimulation generated(long seed, InjectedBug bug) {
-        return new RaftSimulation(RandomPlan.of(seed), bug, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
+        return new RaftSimulation(RandomPlan.of(seed), bug, RunSetup::generate, FaultGenerator.Intensity.FIERCE);
     }
 
     /**
@@ -205,7 +205,7 @@ public final class RaftSimulation {
 
     /** Creates a run that repeats {@code plan}, which is all or part of an earlier run's plan. */
     private static RaftSimulation repeat(RunPlan plan, InjectedBug bug) {
-        return new RaftSimulation(RandomPlan.repeating(plan), bug, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
+        return new RaftSimulation(RandomPlan.repeating(plan), bug, RunSetup::generate, FaultGenerator.Intensity.FIERCE);
     }
 
     /** Runs a seed, and then repeats the plan that it generated. */
@@ -222,7 +222,7 @@ public final class RaftSimulation {
      *
      * @return the report, and the client history in order of completion
      */
-    static Recorded record(long seed, int operations, Function<World, Swarm> setup) {
+    static Recorded record(long seed, int operations, Function<World, RunSetup> setup) {
         RaftSimulation simulation =
                 new RaftSimulation(RandomPlan.of(seed), InjectedBug.NONE, setup, FaultGenerator.Intensity.MILD);
         Report report = simulation.run(operations);
@@ -279,7 +279,7 @@ public final class RaftSimulation {
         nemesis.start();
         AdminOperations admin = new AdminOperations(cluster, plan, story, () -> areClientsRunning);
         // Leadership transfers make failovers rarer, and it is failovers that expose an injected bug.
-        if (bug == InjectedBug.NONE && swarm.handingOver()) {
+        if (bug == InjectedBug.NONE && swarm.transfersLeadership()) {
             admin.startLeadershipTransfers();
         }
         if (bug == InjectedBug.NONE && !swarm.others().isEmpty()) {

@@ -310,7 +310,8 @@ public final class ReplicatedTestKit<Command, Event, State> {
     /** Replays the first seed's events after some real time has passed, to detect handlers that read a coarse clock. */
     private void replayEvents(List<HandlerChecker.Applied<Event, State>> applied) {
         World world = World.ofSeed(firstSeed);
-        UserValues values = new UserValues(world.boot(settings.config()).system());
+        ValueComparator values =
+                new ValueComparator(world.boot(settings.config()).system());
         List<Finding> found = new ArrayList<>();
         TestKitRun.reapply(settings, values, applied, "after all seeds had run", found);
         if (!found.isEmpty()) {

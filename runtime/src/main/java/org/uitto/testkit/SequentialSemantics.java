@@ -15,24 +15,24 @@ public abstract class SequentialSemantics<Command> {
     /** Checks a history of commands to a group of {@code behavior}, comparing replies with {@code values}. */
     abstract LinearizabilityVerdict check(
             ReplicatedBehavior<? super Command, ?, ?> behavior,
-            UserValues values,
+            ValueComparator values,
             List<Operation<SentCommand<Command>, Reply>> history,
             long stepLimit);
 
-    /** A reply, with equality defined by {@link UserValues}. */
+    /** A reply, with equality defined by {@link ValueComparator}. */
     static final class Reply {
         /** The placeholder for a command that gets no reply. */
         private static final Object NO_REPLY = "no reply";
 
         private final Object message;
-        private final UserValues values;
+        private final ValueComparator values;
 
-        Reply(Object message, UserValues values) {
+        Reply(Object message, ValueComparator values) {
             this.message = message;
             this.values = values;
         }
 
-        static Reply none(UserValues values) {
+        static Reply none(ValueComparator values) {
             return new Reply(NO_REPLY, values);
         }
 

@@ -126,7 +126,7 @@ final class SimulatedClient {
 
     private Runnable nextOperation() {
         RegisterModel.Input input =
-                workload.drawn(random, name, ++turnCount, key -> lastSeen.getOrDefault(key, RegisterModel.ABSENT));
+                workload.nextInput(random, name, ++turnCount, key -> lastSeen.getOrDefault(key, RegisterModel.ABSENT));
         requestText = ValueFormatter.text(input);
         int level = input instanceof RegisterModel.Get ? (onlyByLease ? BY_LEASE : levels.below(13)) : 0;
         if (level < 5) {

@@ -36,7 +36,7 @@ final class SimulatedClients<Command> {
     private final World world;
     private final ActorSystem<?> system;
     private final SimulatedCluster cluster;
-    private final UserValues values;
+    private final ValueComparator values;
     private final Story story;
     private final History<SentCommand<Command>, Reply> history;
     private final Map<String, ActorRef<Object>> proxies = new HashMap<>();
@@ -46,7 +46,7 @@ final class SimulatedClients<Command> {
     private int repliedCount;
     private int unknownCount;
 
-    SimulatedClients(SimulatedCluster cluster, UserValues values, Story story) {
+    SimulatedClients(SimulatedCluster cluster, ValueComparator values, Story story) {
         this.world = cluster.world();
         this.system = values.system();
         this.cluster = cluster;

@@ -357,7 +357,7 @@ final class SimulatedCluster {
                 new Transport(id, hub),
                 notices,
                 node.clock(),
-                world.chance("elections of " + id + " " + node.incarnationNumber()),
+                world.orderingRandom("elections of " + id + " " + node.incarnationNumber()),
                 checker.map(each -> each.and(observer))
                         .orElse(observer)
                         .and(version)
@@ -458,7 +458,7 @@ final class SimulatedCluster {
 
     /** Returns the replica of {@code node}; empty if the node is down. */
     Optional<ActorRef<ReplicaInput>> replicaOf(NodeId node) {
-        return Optional.ofNullable(replicas.get(node)).filter(replica -> !world.isGhost(replica.path()));
+        return Optional.ofNullable(replicas.get(node)).filter(replica -> !world.isCrashed(replica.path()));
     }
 
     /** Notifies {@code node}, if it is up, that {@code other} has crashed. */

@@ -41,7 +41,7 @@ final class SimulatedJournal extends AsyncWriteJournal {
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         ActorRef requester = requesterOf(message);
-        if (requester == null || !world.isGhost(requester.path())) {
+        if (requester == null || !world.isCrashed(requester.path())) {
             super.aroundReceive(receive, message);
         }
     }

@@ -30,7 +30,7 @@ public final class SimulatedNetwork {
 
     SimulatedNetwork(World world) {
         this.world = world;
-        this.random = world.chance("network");
+        this.random = world.orderingRandom("network");
     }
 
     /** A directed link between two nodes. */
@@ -57,10 +57,10 @@ public final class SimulatedNetwork {
      */
     public <M> void send(NodeId from, NodeId to, M message, Consumer<? super M> deliver) {
         tally(MessageFate.SENT);
-        if (!world.isGhost(from) && !isDown(from)) {
+        if (!world.isCrashed(from) && !isDown(from)) {
             beforeEach.accept(from, message);
         }
-        if (world.isGhost(from) || isDown(from)) {
+        if (world.isCrashed(from) || isDown(from)) {
             tally(MessageFate.SENDER_DEAD);
             return;
         }

@@ -85,7 +85,7 @@ public final class SimulatedNode {
         killed.die();
         incarnation = null;
         paused = false;
-        world.bury(killed);
+        world.cleanUp(killed);
         for (Runnable listener : List.copyOf(crashListeners)) {
             listener.run();
         }

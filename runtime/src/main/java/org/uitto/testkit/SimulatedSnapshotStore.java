@@ -32,7 +32,7 @@ final class SimulatedSnapshotStore extends SnapshotStore {
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         ActorRef requester = sender();
         boolean isRequest = message instanceof SnapshotProtocol.Request;
-        if (!isRequest || !world.isGhost(requester.path())) {
+        if (!isRequest || !world.isCrashed(requester.path())) {
             super.aroundReceive(receive, message);
         }
     }

@@ -105,15 +105,15 @@ public final class SimulationSearch {
         void check(long seed);
     }
 
-    private record RaftTarget(InjectedBug sabotage) implements Target {
+    private record RaftTarget(InjectedBug bug) implements Target {
         @Override
         public RaftSimulation.Report run(long seed) {
-            return RaftSimulation.run(seed, sabotage);
+            return RaftSimulation.run(seed, bug);
         }
 
         @Override
         public void check(long seed) {
-            RaftSimulation.check(seed, sabotage);
+            RaftSimulation.check(seed, bug);
         }
     }
 

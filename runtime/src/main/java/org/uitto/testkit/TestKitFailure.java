@@ -1,6 +1,9 @@
 package org.uitto.testkit;
 
-/** A replicated actor does something wrong: says what, how to run it again, and by what story. */
+/**
+ * Signals that the test kit has found a bug in a replicated actor. The message describes the bug, tells how to replay
+ * the run, and shows its sequence diagram.
+ */
 public final class TestKitFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 
@@ -9,38 +12,39 @@ public final class TestKitFailure extends AssertionError {
     private final transient Story story;
 
     /**
-     * @param drawn all that the seed has drawn
-     * @param again how to run the shortest plan again
+     * Creates the failure.
+     *
+     * @param original the complete plan of the seed
+     * @param replayCall the call that replays the shrunk plan
      */
-    TestKitFailure(String name, Finding finding, RunPlan drawn, RunPlan shrunk, Story story, String again) {
-        super(describe(name, finding, drawn, shrunk, story, again), finding);
+    TestKitFailure(String name, Finding finding, RunPlan original, RunPlan shrunk, Story story, String replayCall) {
+        super(describe(name, finding, original, shrunk, story, replayCall), finding);
         this.what = String.valueOf(finding.getMessage());
         this.token = shrunk.token();
         this.story = story;
     }
 
-    /** What is wrong, in a sentence or a few. */
+    /** Returns the description of the bug. */
     public String what() {
         return what;
     }
 
-    /** What {@link ReplicatedTestKit#replay} takes to run the story again. */
+    /** Returns the token with which {@link ReplicatedTestKit#replay} repeats the shrunk run. */
     public String token() {
         return token;
     }
 
-    /** What happened, as short as it could be made. */
+    /** Returns the sequence diagram of the shrunk run. */
     public Story story() {
         return story;
     }
 
     private static String describe(
-            String name, Finding finding, RunPlan drawn, RunPlan shrunk, Story story, String again) {
-        String shrinking = drawn.toString().equals(shrunk.toString())
-                ? drawn.toString()
-                : drawn + ", which came down to " + shrunk;
-        return finding.getMessage() + "\n\nSeed " + drawn.seed() + " of " + name + ": " + shrinking
-                + ".\nTo run just this again, step by step the same and on one thread: " + again + "\n\n"
-                + story.text();
+            String name, Finding finding, RunPlan original, RunPlan shrunk, Story story, String replayCall) {
+        String shrinking = original.toString().equals(shrunk.toString())
+                ? original.toString()
+                : original + ", shrunk to " + shrunk;
+        return finding.getMessage() + "\n\nSeed " + original.seed() + " of " + name + ": " + shrinking
+                + ".\nTo replay exactly this run, on one thread: " + replayCall + "\n\n" + story.text();
     }
 }

@@ -3,13 +3,14 @@ package org.uitto.testkit;
 import java.util.Map;
 
 /**
- * What a {@link ReplicatedTestKit} has seen over all of its seeds, none of which failed.
+ * The totals of a {@link ReplicatedTestKit} over all of its seeds, none of which failed.
  *
- * @param seedCount how many runs there were
- * @param answeredCount how many commands got a reply
- * @param unknownCount how many commands got none, so that nobody knows whether they took effect
- * @param undecidedCount how many histories were too hard to judge; send fewer commands, or name the parts of the model
- * @param faults how often each kind of fault struck
+ * @param seedCount the number of runs
+ * @param answeredCount the number of commands that got a reply
+ * @param unknownCount the number of commands whose outcome is unknown
+ * @param undecidedCount the number of histories whose linearizability check reached its step limit; to avoid that, send
+ *     fewer commands, or split the model into parts
+ * @param faults the number of injected faults of each kind
  */
 public record TestKitReport(
         int seedCount, int answeredCount, int unknownCount, int undecidedCount, Map<Faults.Kind, Integer> faults) {

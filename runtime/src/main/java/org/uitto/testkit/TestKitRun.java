@@ -26,9 +26,12 @@ import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Finding.Kind;
 import org.uitto.testkit.KitSettings.HandlerChecks;
 
-/** One run of a user's replicated actor by a plan: trouble, then its end, then agreement, then judgment. */
+/**
+ * Executes one plan against a user's replicated actor: injects the faults, heals them, waits for convergence, and
+ * checks the history.
+ */
 final class TestKitRun<Command, Event, State> {
-    private static final Duration RECOVERY = Duration.ofMinutes(2);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
     private static final long CHECK_STEPS = 100_000;
 
     private final KitSettings<Command, Event, State> settings;
@@ -39,26 +42,26 @@ final class TestKitRun<Command, Event, State> {
     private final Story story;
     private final Coverage coverage = new Coverage();
     private final SimulatedCluster cluster;
-    private final UserValues values;
-    private final SimulatedClients<Command> clientele;
+    private final ValueComparator values;
+    private final SimulatedClients<Command> clients;
     private final FaultInjector faults;
     private final ReplicaMonitor replicas;
     private final RebalanceDriver moves;
-    private final HandlerChecker<Command, Event, State> examiner;
-    private final StateCorruptor spoiled = new StateCorruptor();
+    private final HandlerChecker<Command, Event, State> checker;
+    private final StateCorruptor corruptor = new StateCorruptor();
     private final SimulatedSystem system;
     private final Map<Integer, List<PlannedCommand>> toSend = new HashMap<>();
-    private final Map<Integer, Boolean> gotReplyAfterwards = new HashMap<>();
+    private final Map<Integer, Boolean> gotReplyAfterFaults = new HashMap<>();
     private int busyClients;
     private int openFaults;
-    private boolean isAfterwards;
+    private boolean isAfterFaults;
 
     /**
-     * What came of a run.
+     * The result of a run.
      *
-     * @param finding what is wrong, if something is
+     * @param finding the bug found, if any
      * @param failures the reason of each command that got no reply
-     * @param isUndecided whether the history was too hard to judge
+     * @param isUndecided whether the linearizability check reached its step limit
      */
     record Outcome<Event, State>(
             RunPlan plan,
@@ -83,24 +86,24 @@ final class TestKitRun<Command, Event, State> {
                 .toList();
         this.story = new Story(nodes.stream().map(NodeId::value).toList());
         this.system = world.boot(settings.config());
-        this.values = new UserValues(system.system());
-        SeededRandom shape = world.random("shape");
+        this.values = new ValueComparator(system.system());
+        SeededRandom setupRandom = world.random("shape");
         this.cluster = new SimulatedCluster(
                 world,
                 system,
                 nodes.subList(0, plan.nodeCount()),
                 nodes.subList(plan.nodeCount(), nodes.size()),
                 SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
-                shape.chance(0.5) ? shape.between(200, 5_000) : Long.MAX_VALUE,
+                setupRandom.chance(0.5) ? setupRandom.between(200, 5_000) : Long.MAX_VALUE,
                 SimulatedCluster.SessionBounds.GENEROUS,
-                this::watching);
-        this.clientele = new SimulatedClients<>(cluster, values, story);
+                this::observerOf);
+        this.clients = new SimulatedClients<>(cluster, values, story);
         this.faults = new FaultInjector(cluster, this::start, story, false, coverage);
-        this.replicas = new ReplicaMonitor(cluster, settings.name(), spoiled);
+        this.replicas = new ReplicaMonitor(cluster, settings.name(), corruptor);
         this.moves = new RebalanceDriver(cluster, faults, replicas, story);
         settings.script().ifPresent(script -> cluster.compareStates());
-        this.examiner = new HandlerChecker<>(
-                nameOf(newBehavior()), values, world::fail, clientele::replied, world::runnableCount);
+        this.checker = new HandlerChecker<>(
+                nameOf(newBehavior()), values, world::fail, clients::replied, world::runnableCount);
     }
 
     /** Returns the name of the application's class, also if the behavior hosts entities. */
@@ -110,7 +113,7 @@ final class TestKitRun<Command, Event, State> {
         return type.isAnonymousClass() ? type.getName() : type.getSimpleName();
     }
 
-    private RoleObserver watching(NodeId node) {
+    private RoleObserver observerOf(NodeId node) {
         return faults.observeNextIncarnation(node, InjectedBug.NONE);
     }
 
@@ -122,33 +125,33 @@ final class TestKitRun<Command, Event, State> {
         boolean isUndecided = false;
         Optional<Finding> finding = Optional.empty();
         try {
-            isUndecided = live();
+            isUndecided = execute();
         } catch (SimulationFailure | Finding e) {
-            finding = Optional.of(inBetterWords(Finding.in(e)));
+            finding = Optional.of(rootCause(Finding.in(e)));
         }
         return new Outcome<>(
                 plan,
                 finding,
                 story,
-                clientele.repliedCount(),
-                clientele.unknownCount(),
-                clientele.failures(),
+                clients.repliedCount(),
+                clients.unknownCount(),
+                clients.failures(),
                 isUndecided,
-                struck(),
-                examiner.applied());
+                injectedCounts(),
+                checker.applied());
     }
 
     /**
-     * Runs it, and says what it was like.
+     * Executes the run, and returns its statistics.
      *
-     * @throws SimulationFailure if something is wrong
+     * @throws SimulationFailure if it finds a bug
      */
     RaftSimulation.Report report() {
         Outcome<Event, State> outcome = run();
         outcome.finding().ifPresent(finding -> {
             throw new SimulationFailure(world, finding);
         });
-        int operationCount = clientele.operations().size();
+        int operationCount = clients.operations().size();
         return RaftSimulation.Report.of(cluster, counts(), operationCount, outcome.isUndecided(), coverage);
     }
 
@@ -161,14 +164,14 @@ final class TestKitRun<Command, Event, State> {
         return counts;
     }
 
-    private Map<Faults.Kind, Integer> struck() {
-        Map<Faults.Kind, Integer> struck = new EnumMap<>(Faults.Kind.class);
-        counts().forEach((fault, count) -> struck.put(Faults.Kind.valueOf(fault.name()), count));
-        return struck;
+    private Map<Faults.Kind, Integer> injectedCounts() {
+        Map<Faults.Kind, Integer> injectedCounts = new EnumMap<>(Faults.Kind.class);
+        counts().forEach((fault, count) -> injectedCounts.put(Faults.Kind.valueOf(fault.name()), count));
+        return injectedCounts;
     }
 
-    /** Whether the history was too hard to judge. */
-    private boolean live() {
+    /** Executes the run, and returns whether the linearizability check reached its step limit. */
+    private boolean execute() {
         world.trace().keepLast(20);
         requireSerializableState();
         faults.activate(plan.isRough(), UnaryOperator.identity());
@@ -177,20 +180,20 @@ final class TestKitRun<Command, Event, State> {
         replicas.startPolling();
         for (PlannedFault fault : plan.faults()) {
             openFaults++;
-            world.after(fault.atNanos(), () -> strike(fault));
+            world.after(fault.atNanos(), () -> inject(fault));
             world.after(fault.atNanos() + fault.lasting().toNanos(), () -> openFaults--);
         }
         plan.clients().forEach(this::startClient);
-        settings.script().ifPresent(this::play);
+        settings.script().ifPresent(this::runScript);
         recover();
-        settings.ending().ifPresent(this::playLast);
+        settings.ending().ifPresent(this::runFinalScript);
         replicas.stopPolling();
-        applyAgain();
+        checkHandlersAtEnd();
         return Finding.isUndecided(
-                settings.name(), semantics.check(newBehavior(), values, clientele.operations(), CHECK_STEPS));
+                settings.name(), semantics.check(newBehavior(), values, clients.operations(), CHECK_STEPS));
     }
 
-    private void strike(PlannedFault fault) {
+    private void inject(PlannedFault fault) {
         if (fault.kind() == Fault.MOVE) {
             moves.startMove(fault);
         } else {
@@ -203,12 +206,11 @@ final class TestKitRun<Command, Event, State> {
             throw new Finding(Kind.NOT_SERIALIZABLE, "The events or commands of " + settings.name() + ": " + missing);
         });
         State empty = Rehearsal.of(newBehavior()).emptyState();
-        values.trouble(empty).ifPresent(trouble -> {
+        values.serializationError(empty).ifPresent(error -> {
             throw new Finding(
                     Kind.NOT_SERIALIZABLE,
-                    "The state of " + settings.name() + " can't be serialized, so there can be no snapshots of it: "
-                            + trouble + ". The kit uses what application.conf says about uitto.kryo and"
-                            + " pekko.actor.serializ...; ReplicatedTestKit.config(...) adds to it.");
+                    "The state of " + settings.name() + " can't be serialized, so no snapshots can be taken: " + error
+                            + ". The kit uses uitto.kryo and pekko.actor.serializ... from application.conf; ReplicatedTestKit.config(...) adds to them.");
         });
     }
 
@@ -217,9 +219,9 @@ final class TestKitRun<Command, Event, State> {
         StateGuard guard = (behavior instanceof HostingBehavior host ? host.guard() : Optional.<StateGuard>empty())
                 .orElseGet(() -> StateGuard.exact(system.system()));
         if (settings.checksHandlers()) {
-            guard.reportTo(examiner.listener(settings.checks() == HandlerChecks.MUTABLE_STATE_ALLOWED));
+            guard.reportTo(checker.listener(settings.checks() == HandlerChecks.MUTABLE_STATE_ALLOWED));
         }
-        cluster.start(node, new InterceptedBehavior<>(GuardedBehavior.of(behavior, guard), new NodeWatch(node)));
+        cluster.start(node, new InterceptedBehavior<>(GuardedBehavior.of(behavior, guard), new NodeHandlerHook(node)));
     }
 
     private void startClient(int number) {
@@ -230,13 +232,13 @@ final class TestKitRun<Command, Event, State> {
                 new ArrayList<>(plan.commands().stream()
                         .filter(each -> each.client() == number)
                         .toList()));
-        clientele.start(name, () -> sendNext(number, name));
+        clients.start(name, () -> sendNext(number, name));
     }
 
-    /** Sends the client's next command when it is time, and then the one after it. */
+    /** Sends the client's next command when it is due, followed by the remaining ones. */
     private void sendNext(int number, String name) {
         List<PlannedCommand> left = toSend.getOrDefault(number, List.of());
-        if (left.isEmpty() || (left.get(0).isAfterFaults() && !isAfterwards)) {
+        if (left.isEmpty() || (left.get(0).isAfterFaults() && !isAfterFaults)) {
             busyClients--;
             return;
         }
@@ -244,44 +246,44 @@ final class TestKitRun<Command, Event, State> {
         world.after(next.atNanos() - world.nowNanos(), () -> {
             CommandGenerator<Command> generator = settings.generator().orElseThrow();
             SeededRandom random = SeededRandom.named(plan.seed(), "command " + next.number());
-            clientele.ask(name, replyTo -> generator.draw(random, replyTo), outcome -> {
+            clients.ask(name, replyTo -> generator.draw(random, replyTo), outcome -> {
                 if (next.isAfterFaults()) {
-                    gotReplyAfterwards.merge(number, outcome != Operation.Outcome.UNKNOWN, Boolean::logicalOr);
+                    gotReplyAfterFaults.merge(number, outcome != Operation.Outcome.UNKNOWN, Boolean::logicalOr);
                 }
                 sendNext(number, name);
             });
         });
     }
 
-    private void play(Consumer<ScriptedRun<Command>> script) {
-        replicas.awaitAgreement(RECOVERY);
+    private void runScript(Consumer<ScriptedRun<Command>> script) {
+        replicas.awaitAgreement(RECOVERY_TIMEOUT);
         try {
-            script.accept(new ScriptedRun<>(world, nodes, clientele, faults, replicas, spoiled));
+            script.accept(new ScriptedRun<>(world, nodes, clients, faults, replicas, corruptor));
         } catch (AssertionError e) {
             throw e instanceof Finding ? e : new Finding(Kind.SCRIPT_FAILED, "The script failed: " + e.getMessage(), e);
         }
     }
 
-    private void playLast(Consumer<ScriptedRun<Command>> script) {
-        play(script);
+    private void runFinalScript(Consumer<ScriptedRun<Command>> script) {
+        runScript(script);
         faults.healAll();
-        replicas.awaitAgreement(RECOVERY);
-        if (settings.script().isEmpty() && !spoiled.corrupted().isEmpty()) {
+        replicas.awaitAgreement(RECOVERY_TIMEOUT);
+        if (settings.script().isEmpty() && !corruptor.corrupted().isEmpty()) {
             throw new IllegalStateException(
-                    "States are spoiled in script(...): only then do the replicas of a run compare theirs");
+                    "spoilState needs a script(...): replicas compare their states only in a run that has one");
         }
-        replicas.awaitRepair(RECOVERY);
+        replicas.awaitRepair(RECOVERY_TIMEOUT);
     }
 
-    /** Waits until faults and clients are through, mends everything, and demands agreement and answers. */
+    /** Waits until the faults and clients are done, heals everything, and requires convergence and replies. */
     private void recover() {
         Duration limit = Duration.ofSeconds(30L + 6L * plan.commands().size());
         world.runUntil(() -> busyClients == 0 && openFaults == 0, limit);
         faults.healAll();
-        replicas.awaitAgreement(RECOVERY);
-        isAfterwards = true;
-        if (!world.runUntil(() -> busyClients == 0, RECOVERY)) {
-            throw new Finding(Kind.NO_ANSWER, "Clients wait in vain although nothing is broken any more");
+        replicas.awaitAgreement(RECOVERY_TIMEOUT);
+        isAfterFaults = true;
+        if (!world.runUntil(() -> busyClients == 0, RECOVERY_TIMEOUT)) {
+            throw new Finding(Kind.NO_ANSWER, "Clients are still waiting although all faults are healed");
         }
         toSend.forEach((number, left) -> {
             if (!left.isEmpty()) {
@@ -289,75 +291,76 @@ final class TestKitRun<Command, Event, State> {
                 sendNext(number, "c" + number);
             }
         });
-        world.runUntil(() -> busyClients == 0, RECOVERY);
-        gotReplyAfterwards.forEach((client, gotReply) -> {
+        world.runUntil(() -> busyClients == 0, RECOVERY_TIMEOUT);
+        gotReplyAfterFaults.forEach((client, gotReply) -> {
             if (!gotReply) {
                 throw new Finding(
                         Kind.NO_ANSWER,
-                        "Client c" + client + " got no reply although nothing was broken any more. Does the command"
-                                + " handler of " + settings.name() + " forget to reply?");
+                        "Client c" + client
+                                + " got no reply although all faults were healed. Does the command handler of "
+                                + settings.name() + " forget to reply?");
             }
         });
-        replicas.awaitAgreement(RECOVERY);
-        replicas.awaitRepair(RECOVERY);
+        replicas.awaitAgreement(RECOVERY_TIMEOUT);
+        replicas.awaitRepair(RECOVERY_TIMEOUT);
     }
 
-    /** What handlers do wrong shows in many ways, and says more than they do. */
-    private Finding inBetterWords(Finding finding) {
+    /** Replaces an indirect symptom by the handler bug that caused it, if one can be found. */
+    private Finding rootCause(Finding finding) {
         boolean isIndirect = finding.kind() == Kind.REPLICAS_DIFFER
                 || finding.kind() == Kind.NOT_LINEARIZABLE
                 || finding.kind() == Kind.NO_AGREEMENT;
         return isIndirect && settings.checksHandlers()
-                ? examiner.changedState().or(this::notDeterministic).orElse(finding)
+                ? checker.changedState().or(this::findNondeterminism).orElse(finding)
                 : finding;
     }
 
-    private Optional<Finding> notDeterministic() {
+    private Optional<Finding> findNondeterminism() {
         List<Finding> found = new ArrayList<>();
-        reapply(settings, values, examiner.applied(), "at the end of the run", found);
+        reapply(settings, values, checker.applied(), "at the end of the run", found);
         return found.stream().findFirst();
     }
 
-    private void applyAgain() {
+    private void checkHandlersAtEnd() {
         if (settings.checksHandlers()) {
-            examiner.changedState().or(this::notDeterministic).ifPresent(finding -> {
+            checker.changedState().or(this::findNondeterminism).ifPresent(finding -> {
                 throw finding;
             });
         }
     }
 
-    /** Applies events again, some time after they were applied first, to see whether the same comes of it. */
+    /** Replays events some time after they were first applied, to check that the results are the same. */
     static <Command, Event, State> void reapply(
             KitSettings<Command, Event, State> settings,
-            UserValues values,
+            ValueComparator values,
             List<HandlerChecker.Applied<Event, State>> applied,
             String when,
             List<Finding> found) {
         ReplicatedBehavior<Command, Event, State> behavior = settings.factory().apply(values.system());
         Rehearsal<Command, Event, State> rehearsal = Rehearsal.of(behavior);
-        HandlerChecker<Command, Event, State> examiner =
+        HandlerChecker<Command, Event, State> checker =
                 new HandlerChecker<>(nameOf(behavior), values, found::add, List::of, () -> 0);
-        applied.forEach(each -> examiner.requireSame(each, rehearsal.apply(each.before(), each.event()), when));
+        applied.forEach(each -> checker.requireSame(each, rehearsal.apply(each.before(), each.event()), when));
     }
 
-    /** Tells the story of one node's handlers, and has each call examined. */
-    private final class NodeWatch implements InterceptedBehavior.Interceptor<Command, Event, State> {
+    /** Records one node's handler calls for the sequence diagram, and passes them to the checker. */
+    private final class NodeHandlerHook implements InterceptedBehavior.Interceptor<Command, Event, State> {
         private final NodeId node;
 
-        NodeWatch(NodeId node) {
+        NodeHandlerHook(NodeId node) {
             this.node = node;
         }
 
         @Override
         public Effect<Event, State> command(
                 State state, Command command, CommandHandler<Command, Event, State> handler) {
-            clientele.onHandle(node, command);
+            clients.onHandle(node, command);
             return reportingAssertions(() -> settings.checksHandlers()
-                    ? examiner.command(state, command, handler)
+                    ? checker.command(state, command, handler)
                     : handler.apply(state, command));
         }
 
-        /** A replica only rejects the command whose handler fails an assertion; a simulation ends. */
+        /** A replica would only reject a command whose handler fails an assertion; the simulation fails instead. */
         private <T> T reportingAssertions(Supplier<T> handler) {
             try {
                 return handler.get();
@@ -370,8 +373,8 @@ final class TestKitRun<Command, Event, State> {
         @Override
         public State event(State state, Event event, EventHandler<State, Event> handler) {
             State applied = reportingAssertions(() ->
-                    settings.checksHandlers() ? examiner.event(state, event, handler) : handler.apply(state, event));
-            State after = spoiled.applyOrSkip(node, state, applied);
+                    settings.checksHandlers() ? checker.event(state, event, handler) : handler.apply(state, event));
+            State after = corruptor.applyOrSkip(node, state, applied);
             String text = "applies " + ValueFormatter.text(event) + ": " + ValueFormatter.text(after);
             story.note(world.nowNanos(), Story.Kind.NOTE, node.value(), text);
             return after;

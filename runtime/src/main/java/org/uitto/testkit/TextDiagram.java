@@ -4,26 +4,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Draws a story with letters. */
+/** Renders a {@link Story} as text. */
 final class TextDiagram {
     private static final int TIME_WIDTH = 12;
 
     private final List<String> lanes;
     private final int laneWidth;
-    private final StringBuilder drawn = new StringBuilder();
+    private final StringBuilder output = new StringBuilder();
 
     TextDiagram(Story story) {
         this.lanes = story.lanes();
         this.laneWidth =
                 Math.max(6, lanes.stream().mapToInt(String::length).max().orElse(0) + 2);
-        drawHeads();
+        drawHeader();
         if (story.leftOut() > 0) {
-            drawn.append("(").append(story.leftOut()).append(" steps before are left out)\n");
+            output.append("(").append(story.leftOut()).append(" earlier steps omitted)\n");
         }
         story.steps().forEach(this::draw);
     }
 
-    private void drawHeads() {
+    private void drawHeader() {
         char[] line = blank(' ');
         for (int i = 0; i < lanes.size(); i++) {
             put(line, column(i), lanes.get(i));
@@ -84,11 +84,11 @@ final class TextDiagram {
     }
 
     private void append(char[] line, String text) {
-        drawn.append((new String(line) + text).stripTrailing()).append('\n');
+        output.append((new String(line) + text).stripTrailing()).append('\n');
     }
 
     @Override
     public String toString() {
-        return drawn.toString();
+        return output.toString();
     }
 }

@@ -2,12 +2,12 @@ package org.uitto.testkit;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** Something that a world will do at a virtual time, unless it is cancelled before. */
+/** A task that is scheduled at a virtual time, and can be cancelled. */
 @InternalApi
 public interface Timed {
-    /** Takes it back. True if it had neither happened nor been cancelled before. */
+    /** Cancels the task, and returns true if it had neither run nor been cancelled before. */
     boolean cancel();
 
-    /** True if it was cancelled. */
+    /** Returns whether the task was cancelled. */
     boolean isCancelled();
 }

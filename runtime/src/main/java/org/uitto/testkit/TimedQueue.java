@@ -4,8 +4,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to happen at a later virtual time, ordered by time and, within one instant, by when it was asked for. Cancelled
- * entries are swept out once they are the majority, so that a timer that is restarted a million times does not pile up.
+ * The scheduled tasks, ordered by virtual time and then by submission. Cancelled entries are swept out once they are
+ * the majority, so that a frequently restarted timer does not accumulate them.
  */
 final class TimedQueue {
     private static final int SWEEP_FROM_COUNT = 256;
@@ -14,7 +14,7 @@ final class TimedQueue {
     private long nextSequence;
     private int cancelledCount;
 
-    /** An entry of a queue; its handle to the one who asked for it. */
+    /** A scheduled task, and its handle. */
     final class Entry implements Timed, Comparable<Entry> {
         private final long atNanos;
         private final long sequence = nextSequence++;
@@ -71,7 +71,7 @@ final class TimedQueue {
         return entry;
     }
 
-    /** Takes the earliest entry out if it is due by {@code untilNanos}; null if there is none. */
+    /** Removes and returns the earliest entry if it is due by {@code untilNanos}; null otherwise. */
     @Nullable
     Entry pollUntil(long untilNanos) {
         for (Entry first = entries.peek(); first != null; first = entries.peek()) {
@@ -89,7 +89,7 @@ final class TimedQueue {
         return null;
     }
 
-    /** Forgets what {@code owner} had asked for, and what was cancelled. */
+    /** Removes the entries of {@code owner}, and all cancelled ones. */
     void removeAllOf(Incarnation owner) {
         entries.removeIf(entry -> entry.cancelled || entry.owner == owner);
         cancelledCount = 0;

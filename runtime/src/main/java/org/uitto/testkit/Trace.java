@@ -6,8 +6,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * What happened in a run, folded into 64 bits that depend on every item and on their order. Two runs with one hash did,
- * but for a chance in 2^64, the same. The world adds every choice it makes; users add what matters to them.
+ * A 64-bit hash of everything that happened in a run, in order. Two runs with the same hash are identical, except with
+ * a probability of 2^-64. The world adds every scheduling choice; users add their own events.
  */
 @InternalApi
 public final class Trace {
@@ -40,7 +40,7 @@ public final class Trace {
         }
     }
 
-    /** Keeps the last {@code count} texts from now on, to be shown with a failure; 0, the default, keeps none. */
+    /** Keeps the last {@code count} texts from now on, for failure messages. The default is 0. */
     public void keepLast(int count) {
         if (count < 0) {
             throw new IllegalArgumentException("Cannot keep " + count + " texts");
@@ -51,17 +51,17 @@ public final class Trace {
         }
     }
 
-    /** The texts kept, oldest first. */
+    /** Returns the kept texts, oldest first. */
     public List<String> last() {
         return List.copyOf(last);
     }
 
-    /** The hash of everything added so far, in order. */
+    /** Returns the hash of everything added so far, in order. */
     public long hash() {
         return hash;
     }
 
-    /** How many items were added so far, the world's own included. */
+    /** Returns the number of items added so far, including the world's own. */
     public long count() {
         return count;
     }

@@ -7,14 +7,14 @@ import java.util.stream.Collectors;
 /**
  * One line of a protocol trace in the format of etcd-io/raft's trace validation.
  *
- * @param name what happened, such as {@code BecomeCandidate}
- * @param node whose state this is, by number
- * @param state its state: before what happened for {@code Receive...} and {@code Replicate}, else after it
+ * @param name the event, such as {@code BecomeCandidate}
+ * @param node the number of the node
+ * @param state its state: before the event for {@code Receive...} and {@code Replicate}, otherwise after it
  * @param voters the numbers of all members
- * @param message the message that was sent or received, if it is about one
+ * @param message the message that was sent or received, if any
  */
 record TraceEvent(String name, String node, State state, List<String> voters, Optional<TraceMessage> message) {
-    /** The roles that the format knows. Whoever asks for pre-votes is still a follower. */
+    /** The roles in this format. A pre-candidate counts as a follower. */
     enum Role {
         FOLLOWER("StateFollower"),
         CANDIDATE("StateCandidate"),
@@ -32,7 +32,7 @@ record TraceEvent(String name, String node, State state, List<String> voters, Op
     }
 
     /**
-     * What is told of a node.
+     * The traced state of a node.
      *
      * @param vote the number of the node that it has voted for in {@code term}; "0" for none
      * @param commit its commit index
@@ -40,7 +40,7 @@ record TraceEvent(String name, String node, State state, List<String> voters, Op
      */
     record State(long term, String vote, long commit, Role role, long log) {
         /** No vote. */
-        static final String NOBODY = "0";
+        static final String NO_VOTE = "0";
 
         State withLog(long lastIndex) {
             return new State(term, vote, commit, role, lastIndex);
@@ -59,7 +59,7 @@ record TraceEvent(String name, String node, State state, List<String> voters, Op
         }
     }
 
-    /** The line, without its end. */
+    /** Returns the JSON line, without a line terminator. */
     String json(long number) {
         String members = voters.stream().map(each -> "\"" + each + "\"").collect(Collectors.joining(","));
         return "{\"tag\":\"trace\",\"ts\":" + number + ",\"event\":{\"name\":\"" + name + "\",\"nid\":\"" + node

@@ -11,13 +11,14 @@ import org.uitto.core.PeerMessage.RequestVote;
 import org.uitto.core.PeerMessage.RequestVoteReply;
 
 /**
- * A message as the trace format of etcd-io/raft knows it.
+ * A message in the trace format of etcd-io/raft.
  *
  * @param from the sender's number, as text
- * @param to the receiver's number, as text; the sender's own for what it acknowledges to itself
- * @param entries how many entries it carries
- * @param logTerm the term at {@code index}, where that is the previous or the last entry
- * @param index of a request for votes the candidate's last entry, of entries the previous one, of an answer what it is about
+ * @param to the receiver's number, as text; the sender's own for a self-acknowledgement
+ * @param entries the number of entries that it carries
+ * @param logTerm the term at {@code index}, if that is the previous or the last entry
+ * @param index the candidate's last entry in a vote request, the previous entry in an append request, and the
+ *     acknowledged or rejected index in a response
  * @param commit the sender's commit index, at most the last entry that the receiver will have
  */
 record TraceMessage(
@@ -31,7 +32,7 @@ record TraceMessage(
         long commit,
         boolean reject,
         long rejectHint) {
-    /** The kinds of messages, each with the names of the events that tell of it. */
+    /** The message types, each with the name used in its send and receive events. */
     enum Type {
         VOTE("MsgVote", "RequestVoteRequest"),
         VOTE_RESP("MsgVoteResp", "RequestVoteResponse"),
@@ -56,25 +57,26 @@ record TraceMessage(
             return event;
         }
 
-        boolean isAnswer() {
+        boolean isResponse() {
             return event.endsWith("Response");
         }
     }
 
-    /** "I have stored my own log up to {@code index}." */
+    /** Returns a leader's acknowledgement to itself that its log is durable up to {@code index}. */
     static TraceMessage ownEntries(String self, long term, long index) {
         return new TraceMessage(Type.APP_RESP, term, self, self, 0, 0, index, 0, false, 0);
     }
 
-    /** "I have stored that I vote for myself." */
+    /** Returns a candidate's acknowledgement to itself that its own vote is durable. */
     static TraceMessage ownVote(String self, long term) {
         return new TraceMessage(Type.VOTE_RESP, term, self, self, 0, 0, 0, 0, false, 0);
     }
 
     /**
-     * What {@code message} is in the trace; null if the format does not know it, as pre-votes and greetings.
+     * Converts {@code message}; null if the format has no equivalent, as for pre-votes and hellos.
      *
-     * @param stale whether it answers something of an earlier term: then also a heartbeat is refused like entries
+     * @param stale whether it responds to a message of an earlier term, in which case a heartbeat is rejected like an
+     *     append request
      */
     static @org.jspecify.annotations.Nullable TraceMessage of(
             PeerMessage message, String from, String to, boolean stale) {
@@ -137,11 +139,11 @@ record TraceMessage(
                     true,
                     hint);
         }
-        throw new IllegalStateException("The trace format knows no newcomers: " + reply);
+        throw new IllegalStateException("The trace format does not support rejoining nodes: " + reply);
     }
 
-    /** What the specification looks at: of a refusal it does not matter where the logs may agree. */
-    TraceMessage essence() {
+    /** Returns the fields that the specification compares. It ignores the hints of a rejection. */
+    TraceMessage normalized() {
         return reject && type == Type.APP_RESP ? new TraceMessage(type, term, from, to, 0, 0, 0, 0, true, 0) : this;
     }
 

@@ -9,7 +9,9 @@ import java.util.Set;
 import org.uitto.testkit.TraceEvent.Role;
 import org.uitto.testkit.TraceEvent.State;
 
-/** One server of {@link TraceSpecification}: its state, its log as the terms of its entries, and what it may say. */
+/**
+ * One server in {@link TraceSpecification}: its state, the terms of its log entries, and the messages that it may send.
+ */
 final class TraceServer {
     private final String id;
     private final List<String> voters;
@@ -21,10 +23,10 @@ final class TraceServer {
     private State durableState;
     private List<Long> durableLog;
     private final List<Pending> pending = new ArrayList<>();
-    private final List<TraceMessage> owedAnswers = new ArrayList<>();
+    private final List<TraceMessage> dueResponses = new ArrayList<>();
     private boolean becomesFollower;
 
-    /** A message that leaves once its sender is ready, with the terms of its entries. */
+    /** A message that is released at its sender's next {@code Ready}, with the terms of its entries. */
     record Pending(TraceMessage message, List<Long> entryTerms) {}
 
     TraceServer(String id, List<String> voters, State initial) {
@@ -65,11 +67,11 @@ final class TraceServer {
         granted.clear();
         matchIndex.clear();
         pending.clear();
-        owedAnswers.clear();
+        dueResponses.clear();
         becomesFollower = false;
     }
 
-    /** What was decided is durable, and leaves. */
+    /** Makes the state durable, and returns the messages that this releases. */
     List<Pending> ready() {
         durableState = state;
         durableLog = List.copyOf(log);
@@ -86,14 +88,15 @@ final class TraceServer {
     }
 
     /**
-     * Becomes a follower by itself, unless a message has just made it one.
+     * Handles a {@code BecomeFollower} event.
      *
-     * @return whether it was by itself; else the rest of what the message did may not be told yet
+     * @return true if the server stepped down on its own; false if a message caused it, whose other effects may not be
+     *     traced yet
      */
-    boolean becomeFollower(State told) {
+    boolean becomeFollower(State traced) {
         if (becomesFollower) {
             becomesFollower = false;
-            require(told.term() == state.term() && told.role() == state.role(), "the message has made it " + state);
+            require(traced.term() == state.term() && traced.role() == state.role(), "the message has made it " + state);
             return false;
         }
         require(state.role() != Role.FOLLOWER, "a follower need not become one");
@@ -143,14 +146,14 @@ final class TraceServer {
     }
 
     void send(TraceMessage message) {
-        require(message.term() == state.term(), "a node speaks in its term");
+        require(message.term() == state.term(), "a node sends messages of its current term");
         require(TraceSpecification.maySend(state.role(), message.type()), "its role sends this");
         boolean toItself = message.to().equals(id);
-        if (message.type().isAnswer() && !toItself) {
+        if (message.type().isResponse() && !toItself) {
             require(
-                    owedAnswers.remove(message.essence()),
-                    "a node answers as it was asked, not otherwise than " + owedAnswers);
-            return; // It has been pending since the question came.
+                    dueResponses.remove(message.normalized()),
+                    "a response is one of those that are due: " + dueResponses);
+            return; // It has been pending since the request arrived.
         }
         require(message.equals(expected(message, toItself)), "the message is " + expected(message, toItself));
         int from = (int) message.index();
@@ -160,7 +163,7 @@ final class TraceServer {
         pending.add(new Pending(message, terms));
     }
 
-    /** What the message has to be, given whom it is for and which entries it has. */
+    /** Returns the only message that is valid for this type, receiver and range of entries. */
     private TraceMessage expected(TraceMessage sent, boolean toItself) {
         String to = sent.to();
         return switch (sent.type()) {
@@ -176,7 +179,7 @@ final class TraceServer {
                 long last = sent.index() + sent.entries();
                 require(
                         !toItself && sent.index() >= matchIndex.getOrDefault(to, 0L) && last <= log.size(),
-                        "what is sent follows what is known to match");
+                        "sent entries follow the match index");
                 long commit = Math.min(state.commit(), last);
                 yield new TraceMessage(
                         TraceMessage.Type.APP,
@@ -190,7 +193,7 @@ final class TraceServer {
                         false,
                         0);
             }
-            case HEARTBEAT_RESP -> throw new AssertionError("a heartbeat is answered to another");
+            case HEARTBEAT_RESP -> throw new AssertionError("a heartbeat response goes to another node");
         };
     }
 
@@ -198,7 +201,7 @@ final class TraceServer {
         State before = state;
         becomesFollower = false;
         if (message.term() > state.term()) {
-            state = new State(message.term(), State.NOBODY, state.commit(), Role.FOLLOWER, state.log());
+            state = new State(message.term(), State.NO_VOTE, state.commit(), Role.FOLLOWER, state.log());
             becomesFollower = true;
         }
         switch (message.type()) {
@@ -215,12 +218,12 @@ final class TraceServer {
     private void receiveVoteRequest(TraceMessage request) {
         boolean upToDate =
                 request.logTerm() > lastTerm() || (request.logTerm() == lastTerm() && request.index() >= log.size());
-        boolean free = state.vote().equals(State.NOBODY) || state.vote().equals(request.from());
+        boolean free = state.vote().equals(State.NO_VOTE) || state.vote().equals(request.from());
         boolean grants = request.term() == term() && upToDate && free;
         if (grants) {
             state = state.withVote(request.from());
         }
-        answer(new TraceMessage(TraceMessage.Type.VOTE_RESP, term(), id, request.from(), 0, 0, 0, 0, !grants, 0));
+        respond(new TraceMessage(TraceMessage.Type.VOTE_RESP, term(), id, request.from(), 0, 0, 0, 0, !grants, 0));
     }
 
     private void receiveVote(TraceMessage vote) {
@@ -234,7 +237,7 @@ final class TraceServer {
 
     private void receiveEntries(TraceMessage request, List<Long> entryTerms) {
         if (request.term() < term()) {
-            answer(refusal(request));
+            respond(rejection(request));
             return;
         }
         require(state.role() != Role.LEADER, "a term has one leader");
@@ -242,21 +245,21 @@ final class TraceServer {
         if (request.type() == TraceMessage.Type.HEARTBEAT) {
             // The specification lets a heartbeat raise a commit index, but not be the first to do so.
             state = state.withCommit(state.commit() >= 1 ? Math.max(state.commit(), request.commit()) : 0);
-            answer(new TraceMessage(
+            respond(new TraceMessage(
                     TraceMessage.Type.HEARTBEAT_RESP, term(), id, request.from(), 0, 0, 0, 0, false, 0));
             return;
         }
         boolean matches = request.index() <= log.size() && termAt(request.index()) == request.logTerm();
         if (!matches) {
-            answer(refusal(request));
+            respond(rejection(request));
         } else if (request.index() < state.commit()) {
-            // It has all of what is committed; the specification takes nothing else from such a request.
-            answer(acceptance(request, state.commit()));
+            // It has all committed entries, and the specification ignores the rest of such a request.
+            respond(acceptance(request, state.commit()));
         } else {
             append((int) request.index(), entryTerms);
             long last = request.index() + request.entries();
             state = state.withLog(log.size()).withCommit(Math.max(state.commit(), Math.min(request.commit(), last)));
-            answer(acceptance(request, last));
+            respond(acceptance(request, last));
         }
     }
 
@@ -276,7 +279,7 @@ final class TraceServer {
         return new TraceMessage(TraceMessage.Type.APP_RESP, term(), id, request.from(), 0, 0, match, 0, false, 0);
     }
 
-    private TraceMessage refusal(TraceMessage request) {
+    private TraceMessage rejection(TraceMessage request) {
         return new TraceMessage(TraceMessage.Type.APP_RESP, term(), id, request.from(), 0, 0, 0, 0, true, 0);
     }
 
@@ -286,9 +289,9 @@ final class TraceServer {
         }
     }
 
-    private void answer(TraceMessage answer) {
-        pending.add(new Pending(answer, List.of()));
-        owedAnswers.add(answer);
+    private void respond(TraceMessage response) {
+        pending.add(new Pending(response, List.of()));
+        dueResponses.add(response);
     }
 
     private long lastTerm() {

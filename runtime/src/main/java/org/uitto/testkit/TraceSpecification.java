@@ -10,17 +10,17 @@ import org.uitto.testkit.TraceEvent.Role;
 import org.uitto.testkit.TraceEvent.State;
 
 /**
- * Raft as etcd-io/raft's TLA+ specification has it, as far as a trace without changes of the configuration needs it: follows a
- * trace event by event, and says where an event is none that Raft allows. Nothing here comes from {@code org.uitto.core};
- * what a node knows, and what it may answer, is worked out from the trace alone.
+ * An executable version of etcd-io/raft's TLA+ specification, for traces without configuration changes. It validates a
+ * trace event by event. It uses nothing from {@code org.uitto.core}: each node's state and allowed responses are
+ * derived from the trace alone.
  *
- * <p>A message can be received only if its sender has sent it, was ready since then, and meant just this; readiness is also
- * what makes everything durable that a restart begins with.
+ * <p>A message can be received only if its sender has sent exactly that message and has had a {@code Ready} event
+ * since. {@code Ready} also makes the state durable that a restart begins with.
  */
 final class TraceSpecification {
     private final Map<String, TraceServer> servers = new TreeMap<>();
     private final Map<TraceMessage, Integer> network = new HashMap<>();
-    private final Map<TraceMessage, List<Long>> entriesUnderWay = new HashMap<>();
+    private final Map<TraceMessage, List<Long>> entriesInFlight = new HashMap<>();
     private final Map<Long, String> leaders = new HashMap<>();
     private final List<String> voters;
 
@@ -29,11 +29,11 @@ final class TraceSpecification {
     }
 
     /**
-     * Follows {@code trace}.
+     * Validates {@code trace}.
      *
-     * @throws AssertionError at the first event that is not allowed; it says why
+     * @throws AssertionError at the first event that is not allowed, with the violated rule
      */
-    static void follow(List<TraceEvent> trace) {
+    static void validate(List<TraceEvent> trace) {
         if (trace.isEmpty()) {
             return;
         }
@@ -71,7 +71,8 @@ final class TraceSpecification {
             case "Replicate" -> server.replicate();
             case "Commit" -> server.commit();
             case "Ready" -> ready(server);
-            default -> exchange(event, server, message.orElseThrow(() -> new AssertionError("an event of that name")));
+            default ->
+                exchange(event, server, message.orElseThrow(() -> new AssertionError("the event name is known")));
         }
         if (!event.name().startsWith("Receive") && !event.name().equals("Replicate")) {
             requireState(event, server);
@@ -81,7 +82,7 @@ final class TraceSpecification {
     private void exchange(TraceEvent event, TraceServer server, TraceMessage message) {
         boolean sends = event.name().equals("Send" + message.type().event());
         boolean receives = event.name().equals("Receive" + message.type().event());
-        require(sends || receives, "the name of an event says which message it tells of");
+        require(sends || receives, "the name of an event matches its message type");
         if (sends) {
             require(message.from().equals(event.node()), "a node sends its own messages");
             server.send(message);
@@ -106,27 +107,27 @@ final class TraceSpecification {
     private void becomeLeader(TraceServer server) {
         server.lead();
         String other = leaders.putIfAbsent(server.term(), server.id());
-        require(other == null || other.equals(server.id()), "one leader a term, and " + other + " is that already");
+        require(other == null || other.equals(server.id()), "a term has one leader, which is already " + other);
         for (TraceServer each : servers.values()) {
             require(
                     server.hasAll(each.committed()) || each.term() > server.term(),
-                    "a leader has all that is committed, also what " + each.id() + " has");
+                    "a leader has all committed entries, including those of " + each.id());
         }
     }
 
     private void ready(TraceServer server) {
         for (TraceServer.Pending sent : server.ready()) {
             network.merge(sent.message(), 1, Integer::sum);
-            entriesUnderWay.put(sent.message(), sent.entryTerms());
+            entriesInFlight.put(sent.message(), sent.entryTerms());
         }
     }
 
     private void receive(TraceServer server, TraceMessage received) {
-        TraceMessage message = received.essence();
+        TraceMessage message = received.normalized();
         int copies = network.getOrDefault(message, 0);
         require(copies > 0, "a message was sent, and its sender was ready since then");
         network.put(message, copies - 1);
-        server.receive(message, entriesUnderWay.getOrDefault(message, List.of()));
+        server.receive(message, entriesInFlight.getOrDefault(message, List.of()));
     }
 
     private void checkLogs() {
@@ -154,7 +155,7 @@ final class TraceSpecification {
         }
     }
 
-    /** Whether a node of {@code role} may send it. */
+    /** Returns whether a node in {@code role} may send a message of {@code type}. */
     static boolean maySend(Role role, TraceMessage.Type type) {
         return switch (type) {
             case VOTE -> role == Role.CANDIDATE;

@@ -22,27 +22,28 @@ import org.uitto.testkit.TraceEvent.Role;
 import org.uitto.testkit.TraceEvent.State;
 
 /**
- * Tells the trace what one node does, in the words of etcd's Raft. Three things differ there and are told as they would be
- * there:
- *
+ * Translates one node's transitions into the trace events of etcd's Raft. Three differences are mapped to etcd's
+ * behavior:
  * <ul>
- *   <li>A node acknowledges its own entries and its own vote by a message to itself, received once it is durable.
- *   <li>The commit index survives a restart. Here it does not, so what the node knew before is told until it knows it again.
- *   <li>What a node ignores, such as a candidate while it hears a leader, is as if the network had lost it.
+ * <li>A node acknowledges its own entries and its own vote by a message to itself, which it receives once they are
+ *     durable.
+ * <li>The commit index survives a restart. In Uitto it does not, so the previous value is traced until the node has
+ *     caught up with it.
+ * <li>A message that a node ignores, such as a vote request while it has a leader, is traced as lost by the network.
  * </ul>
  */
 final class TracedNode implements NodeObserver {
     private final ProtocolTrace trace;
     private final String self;
-    private State state = new State(0, State.NOBODY, 0, Role.FOLLOWER, 0);
+    private State state = new State(0, State.NO_VOTE, 0, Role.FOLLOWER, 0);
     private long commitWhenReady;
     private long decidedWrites;
     private long durableWrites;
-    private boolean untold;
+    private boolean needsReady;
     private final List<OwnWrite> ownWrites = new ArrayList<>();
     private @Nullable PeerMessage arrived;
 
-    /** Something of its own that a node acknowledges to itself once write {@code number} is durable. */
+    /** A self-acknowledgement that is received once write {@code number} is durable. */
     private record OwnWrite(long number, TraceMessage acknowledgement) {}
 
     TracedNode(ProtocolTrace trace, String self) {
@@ -50,9 +51,9 @@ final class TracedNode implements NodeObserver {
         this.self = self;
     }
 
-    /** Whether everything that it has decided is durable, and has been told. */
-    boolean isQuiet() {
-        return durableWrites == decidedWrites && !untold;
+    /** Returns whether all of the node's decisions are durable and have been traced. */
+    boolean isIdle() {
+        return durableWrites == decidedWrites && !needsReady;
     }
 
     @Override
@@ -61,14 +62,14 @@ final class TracedNode implements NodeObserver {
         durableWrites = 0;
         ownWrites.clear();
         arrived = null;
-        untold = false;
+        needsReady = false;
         state = new State(
                 initial.term(),
                 voteOf(initial.current()),
                 commitWhenReady,
                 Role.FOLLOWER,
                 log.last().index());
-        tell("InitState", null);
+        emit("InitState", null);
     }
 
     @Override
@@ -80,7 +81,7 @@ final class TracedNode implements NodeObserver {
     public void onDurable(Persisted persisted) {
         durableWrites = persisted.writeNumber();
         ready();
-        OwnWrite newest = null; // It acknowledges all before it, too.
+        OwnWrite newest = null; // It acknowledges all earlier ones too.
         for (OwnWrite written : ownWrites) {
             newest = written.number() <= durableWrites ? written : newest;
         }
@@ -88,7 +89,7 @@ final class TracedNode implements NodeObserver {
         if (newest != null
                 && newest.acknowledgement().term() == state.term()
                 && state.role() == roleOfAcknowledgement(newest)) {
-            tell("Receive" + newest.acknowledgement().type().event(), newest.acknowledgement());
+            emit("Receive" + newest.acknowledgement().type().event(), newest.acknowledgement());
         }
     }
 
@@ -111,8 +112,8 @@ final class TracedNode implements NodeObserver {
         commit(transition.next());
         transition.sendNow().forEach(outbound -> send(outbound, stale));
         transition.sendOnceDurable().forEach(outbound -> send(outbound, stale));
-        untold |= writes;
-        if (untold && decidedWrites == durableWrites) {
+        needsReady |= writes;
+        if (needsReady && decidedWrites == durableWrites) {
             ready();
         }
     }
@@ -123,7 +124,7 @@ final class TracedNode implements NodeObserver {
                 && message.term() > before.term()
                 && transition.next().term() == before.term();
         if (received != null && !ignored) {
-            tell("Receive" + received.type().event(), received);
+            emit("Receive" + received.type().event(), received);
         }
     }
 
@@ -133,17 +134,17 @@ final class TracedNode implements NodeObserver {
         String vote = voteOf(next.current());
         if (role == Role.CANDIDATE && later) {
             state = new State(next.term(), vote, state.commit(), role, state.log());
-            tell("BecomeCandidate", null);
+            emit("BecomeCandidate", null);
             acknowledgeOnceDurable(TraceMessage.ownVote(self, next.term()));
         } else if (role == Role.FOLLOWER && (later || state.role() != role)) {
-            String kept = later ? State.NOBODY : state.vote();
+            String kept = later ? State.NO_VOTE : state.vote();
             state = new State(next.term(), kept, state.commit(), role, state.log());
-            tell("BecomeFollower", null);
+            emit("BecomeFollower", null);
         } else if (role == Role.LEADER && state.role() != role) {
             state = state.as(role);
-            tell("BecomeLeader", null);
+            emit("BecomeLeader", null);
         }
-        untold |= !vote.equals(state.vote());
+        needsReady |= !vote.equals(state.vote());
         state = state.withVote(vote);
     }
 
@@ -152,7 +153,7 @@ final class TracedNode implements NodeObserver {
             if (mutation instanceof EntriesAppended appended && state.role() == Role.LEADER) {
                 long last = appended.last().index();
                 for (long index = state.log() + 1; index <= last; index++) {
-                    tell("Replicate", null);
+                    emit("Replicate", null);
                     state = state.withLog(index);
                 }
                 acknowledgeOnceDurable(TraceMessage.ownEntries(self, state.term(), last));
@@ -163,16 +164,16 @@ final class TracedNode implements NodeObserver {
 
     private void acknowledgeOnceDurable(TraceMessage acknowledgement) {
         ownWrites.add(new OwnWrite(decidedWrites, acknowledgement));
-        tell("Send" + acknowledgement.type().event(), acknowledgement);
-        untold = true;
+        emit("Send" + acknowledgement.type().event(), acknowledgement);
+        needsReady = true;
     }
 
     private void commit(RoleState next) {
         if (next.commitIndex() > state.commit()) {
             state = state.withCommit(next.commitIndex());
-            untold = true;
+            needsReady = true;
             if (state.role() == Role.LEADER) {
-                tell("Commit", null);
+                emit("Commit", null);
             }
         }
     }
@@ -181,22 +182,22 @@ final class TracedNode implements NodeObserver {
         TraceMessage message = TraceMessage.of(outbound.message(), self, trace.number(outbound.to()), stale);
         if (message != null) {
             trace.sent(outbound.message(), message);
-            tell("Send" + message.type().event(), message);
-            untold = true;
+            emit("Send" + message.type().event(), message);
+            needsReady = true;
         }
     }
 
     private void ready() {
-        untold = false;
+        needsReady = false;
         commitWhenReady = state.commit();
-        tell("Ready", null);
+        emit("Ready", null);
     }
 
-    private void tell(String name, @Nullable TraceMessage message) {
+    private void emit(String name, @Nullable TraceMessage message) {
         trace.add(name, self, state, message);
     }
 
     private String voteOf(TermAndVote current) {
-        return current.votedFor().map((NodeId node) -> trace.number(node)).orElse(State.NOBODY);
+        return current.votedFor().map((NodeId node) -> trace.number(node)).orElse(State.NO_VOTE);
     }
 }

@@ -6,18 +6,21 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Users' values as short texts: a record by its name and its components but for refs, anything else by {@code toString}. */
+/**
+ * Formats users' values briefly: a record as its name and its components except actor references, anything else with
+ * {@code toString}.
+ */
 final class ValueFormatter {
-    private static final int LONGEST = 160;
+    private static final int MAX_LENGTH = 160;
 
     private ValueFormatter() {}
 
     static String text(Object value) {
         String text = value instanceof Record data ? recordText(data) : String.valueOf(value);
-        return text.length() <= LONGEST ? text : text.substring(0, LONGEST - 3) + "...";
+        return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH - 3) + "...";
     }
 
-    /** The ref that a record holds; of several the first. */
+    /** Returns the first actor reference among a record's components. */
     static Optional<ActorRef<?>> refIn(Object value) {
         if (value instanceof Record data) {
             for (RecordComponent component : data.getClass().getRecordComponents()) {
@@ -27,7 +30,7 @@ final class ValueFormatter {
                         return Optional.ofNullable(
                                 (ActorRef<?>) component.getAccessor().invoke(data));
                     } catch (ReflectiveOperationException e) {
-                        return Optional.empty(); // One that won't show its components.
+                        return Optional.empty(); // The record's components are inaccessible.
                     }
                 }
             }
@@ -45,7 +48,7 @@ final class ValueFormatter {
                 component.getAccessor().trySetAccessible();
                 parts.add(component.getName() + "=" + component.getAccessor().invoke(data));
             } catch (ReflectiveOperationException e) {
-                return data.toString(); // One that won't show its components one by one.
+                return data.toString(); // The record's components are inaccessible.
             }
         }
         String name = data.getClass().getSimpleName();

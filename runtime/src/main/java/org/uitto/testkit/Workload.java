@@ -10,14 +10,14 @@ import org.uitto.testkit.RegisterModel.Input;
 import org.uitto.testkit.RegisterModel.Put;
 
 /**
- * What one client asks of the registers, one thing after the other. No value is written twice.
+ * The operations that one client sends to the registers. No value is written twice.
  *
- * @param keys those that it asks for
- * @param weights how often each operation, in the order get, put, append, compare-and-set, delete
- * @param maxPauseMillis the longest time from one answer to the next question
+ * @param keys the keys that it uses
+ * @param weights the relative frequencies of get, put, append, compare-and-set and delete
+ * @param maxPauseMillis the maximum time from one reply to the next request
  */
 record Workload(List<String> keys, List<Integer> weights, long maxPauseMillis) {
-    /** Weights of one that only reads. */
+    /** The weights of a read-only client. */
     static final List<Integer> ONLY_READS = List.of(1, 0, 0, 0, 0);
 
     Workload {
@@ -25,8 +25,8 @@ record Workload(List<String> keys, List<Integer> weights, long maxPauseMillis) {
         weights = List.copyOf(weights);
     }
 
-    /** A mix for one run among many: of each kind much, little, or nothing. */
-    static List<Integer> drawnWeights(SeededRandom random) {
+    /** Returns random weights for one run. Each kind of write other than put may be absent. */
+    static List<Integer> randomWeights(SeededRandom random) {
         int get = 1 + random.below(10);
         int put = 1 + random.below(10);
         int append = random.chance(0.7) ? random.below(10) : 0;
@@ -36,13 +36,13 @@ record Workload(List<String> keys, List<Integer> weights, long maxPauseMillis) {
     }
 
     /**
-     * What to ask next.
+     * Returns the next operation.
      *
-     * @param client names the client
-     * @param number counts what this client asks
-     * @param lastSeen the value that this client has last seen under a key
+     * @param client the client's name
+     * @param number the number of this operation among the client's
+     * @param lastSeen gives the value that this client has last seen for a key
      */
-    Input drawn(SeededRandom random, String client, int number, UnaryOperator<String> lastSeen) {
+    Input nextInput(SeededRandom random, String client, int number, UnaryOperator<String> lastSeen) {
         String key = keys.get(random.below(keys.size()));
         String value = client + "." + number;
         int at = random.below(weights.stream().mapToInt(Integer::intValue).sum());
@@ -60,7 +60,7 @@ record Workload(List<String> keys, List<Integer> weights, long maxPauseMillis) {
         };
     }
 
-    /** What nobody has written stands for what is not there: there is no other word for that outside. */
+    /** External checkers cannot express an absent expected value, so a value that is never written is used instead. */
     private static String expected(String lastSeen, String client) {
         return lastSeen.equals(RegisterModel.ABSENT) ? client + ".none" : lastSeen;
     }

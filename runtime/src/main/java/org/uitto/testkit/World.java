@@ -12,26 +12,25 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 
 /**
- * A world in which everything that happens follows from a seed: one thread, a virtual clock, and at each step one task
- * drawn from those that could run. A mailbox with messages is such a task; it handles one message a step.
+ * A deterministic simulation: one thread, a virtual clock, and at each step one runnable task, chosen by the seed. A
+ * mailbox with messages is such a task, and handles one message per step.
  *
- * <p>Time stands still while anything can run, then jumps to the next timed event. Worlds know nothing of each other:
- * several may be run at once, each on its own thread, the one that made it. Any other thread that touches a world fails
- * its run.
+ * <p>Time stands still while any task is runnable, and then jumps to the next timer. Worlds are independent, so several
+ * can run concurrently, each on the thread that created it. Access from any other thread fails the run.
  *
- * <p>An exception that no actor or task handled ends the run with a {@link SimulationFailure}, although Pekko's
- * supervision would have gone on, unless it is {@linkplain #expect expected}.
+ * <p>An exception that an actor or task does not handle ends the run with a {@link SimulationFailure}, even if Pekko's
+ * supervision would have continued, unless it is {@linkplain #expect expected}.
  */
 @InternalApi
 public final class World {
     private final long seed;
-    private final int lot;
+    private final int interleaving;
     private final Thread thread = Thread.currentThread();
     private final Trace trace = new Trace();
     private final SeededRandom order;
     private final RunQueue runnable = new RunQueue();
     private final TimedQueue timed = new TimedQueue();
-    private final NodeRegistry population = new NodeRegistry(this);
+    private final NodeRegistry registry = new NodeRegistry(this);
     private final List<Predicate<Throwable>> expected = new ArrayList<>();
     private final SimulatedNetwork network;
     private final SimulatedDisks disks;
@@ -43,70 +42,70 @@ public final class World {
     private long nowNanos;
     private long steps;
 
-    private World(long seed, int lot) {
+    private World(long seed, int interleaving) {
         this.seed = seed;
-        this.lot = lot;
-        this.order = chance("order of runs");
+        this.interleaving = interleaving;
+        this.order = orderingRandom("order of runs");
         this.network = new SimulatedNetwork(this);
         this.disks = new SimulatedDisks(this);
     }
 
-    /** A new world, to be run by the calling thread. */
+    /** Creates a world, which the calling thread must run. */
     public static World ofSeed(long seed) {
         return ofSeed(seed, 0);
     }
 
-    /** A world of the same seed in which things come in another order; 0 is the usual one. */
-    static World ofSeed(long seed, int lot) {
-        return new World(seed, lot);
+    /** Creates a world with the same seed but another order of concurrent events; 0 is the default order. */
+    static World ofSeed(long seed, int interleaving) {
+        return new World(seed, interleaving);
     }
 
-    /** The number that everything in this world follows from. */
+    /** Returns the seed that determines this world. */
     public long seed() {
         return seed;
     }
 
-    /** The virtual time in nanoseconds since the world began. */
+    /** Returns the virtual time since the start, in nanoseconds. */
     public long nowNanos() {
         return nowNanos;
     }
 
-    /** How many tasks have run. */
+    /** Returns the number of tasks that have run. */
     public long steps() {
         return steps;
     }
 
-    /** What has happened. */
+    /** Returns the trace of the run. */
     public Trace trace() {
         return trace;
     }
 
-    /** A stream of random numbers for one consumer: a function of the seed and {@code name}, equal for equal names. */
+    /** Returns a stream of random numbers for one consumer. It is determined by the seed and {@code name}. */
     public SeededRandom random(String name) {
         return SeededRandom.named(seed, name);
     }
 
-    /** The same for what decides in which order things happen: another stream in each lot. */
-    SeededRandom chance(String name) {
-        return random(lot == 0 ? name : name + " of lot " + lot);
+    /** Like {@link #random}, for choices that affect the order of events. Each interleaving has its own stream. */
+    SeededRandom orderingRandom(String name) {
+        return random(interleaving == 0 ? name : name + " of lot " + interleaving);
     }
 
-    /** The node of that name; it is down until it is started. */
+    /** Returns the node with this id. It is down until it is started. */
     public SimulatedNode node(NodeId id) {
-        return population.node(id);
+        return registry.node(id);
     }
 
-    /** The network between the nodes. */
+    /** Returns the network between the nodes. */
     public SimulatedNetwork network() {
         return network;
     }
 
-    /** The disks of the nodes. */
+    /** Returns the disks of the nodes. */
     public SimulatedDisks disks() {
         return disks;
     }
 
-    /** Starts an actor system in this world, without letting time pass. */
+    /** Starts an actor system in this world, without advancing time. */
     public SimulatedSystem boot(SimulationConfig config) {
         requireOwnThread();
         SimulatedSystem system = SimulatedSystem.boot(this, config);
@@ -115,24 +114,24 @@ public final class World {
         return system;
     }
 
-    /** Has {@code task} run {@code delayNanos} from now; at once, before time goes on, if that is 0 or less. */
+    /** Schedules {@code task} to run after {@code delayNanos}; before time advances, if that is 0 or less. */
     public Timed after(long delayNanos, Runnable task) {
         requireOwnThread();
         return timed.add(nowNanos + Math.max(0, delayNanos), task, null);
     }
 
-    /** Has {@code task} run after {@code delay}. */
+    /** Schedules {@code task} to run after {@code delay}. */
     public Timed after(Duration delay, Runnable task) {
         return after(delay.toNanos(), task);
     }
 
-    /** Runs everything that happens within {@code time} from now. */
+    /** Runs the world for {@code time}. */
     public void runFor(Duration time) {
         runUntil(() -> false, time);
     }
 
     /**
-     * Runs until {@code done} holds, which is asked after every step, or {@code limit} from now has passed.
+     * Runs until {@code done} holds, which is checked after every step, or until {@code limit} has passed.
      *
      * @return whether it holds
      */
@@ -171,12 +170,14 @@ public final class World {
         }
     }
 
-    /** Lets exceptions that {@code kind} accepts pass: they don't end the run. Pekko's supervision deals with them. */
+    /**
+     * Ignores the exceptions that {@code kind} accepts: they do not end the run, and Pekko's supervision handles them.
+     */
     public void expect(Predicate<Throwable> kind) {
         expected.add(kind);
     }
 
-    /** Ends the run: the step under way is the last. The first failure is kept. */
+    /** Fails the run after the current step. Only the first failure is kept. */
     public void fail(Throwable cause) {
         for (Throwable each = cause; each != null; each = each.getCause()) {
             Throwable known = each;
@@ -199,7 +200,7 @@ public final class World {
     void execute(Runnable task) {
         requireOwnThread();
         if (task instanceof Mailbox mailbox) {
-            Incarnation owner = population.ownerOf(mailbox);
+            Incarnation owner = registry.ownerOf(mailbox);
             if (owner != null && owner.isPaused()) {
                 owner.hold(mailbox);
             } else {
@@ -210,7 +211,10 @@ public final class World {
         }
     }
 
-    /** A timer of whoever runs now: of a node, it goes by the node's clock, waits while it is paused, dies with it. */
+    /**
+     * Schedules a timer for the running task. A node's timer uses the node's clock, waits while the node is paused, and
+     * is cancelled by its crash.
+     */
     Timed timer(long delayNanos, Runnable task) {
         requireOwnThread();
         Incarnation owner = running;
@@ -218,12 +222,12 @@ public final class World {
         return timed.add(nowNanos + Math.max(0, virtualNanos), task, owner);
     }
 
-    /** How many tasks could run now. */
+    /** Returns the number of runnable tasks. */
     int runnableCount() {
         return runnable.size();
     }
 
-    /** Runs all that can run now; time does not go on. */
+    /** Runs all runnable tasks, without advancing time. */
     void drain() {
         while (runnable.size() > 0 && failure == null) {
             step();
@@ -232,34 +236,36 @@ public final class World {
 
     void register(Incarnation incarnation) {
         requireOwnThread();
-        population.register(incarnation);
+        registry.register(incarnation);
     }
 
-    /** Takes the actors of {@code dead} away, at the end of the step under way if there is one. */
-    void bury(Incarnation dead) {
+    /** Removes the actors of a crashed incarnation, after the current step if there is one. */
+    void cleanUp(Incarnation dead) {
         requireOwnThread();
-        population.scheduleCleanup(dead);
+        registry.scheduleCleanup(dead);
         if (depth == 0) {
-            buryTheDead();
+            cleanUpCrashed();
         }
     }
 
-    /** Lets what was held back run, as the node goes on. */
+    /** Makes the deferred tasks runnable when the node resumes. */
     void requeueHeld(Incarnation incarnation) {
         for (Runnable held : incarnation.release()) {
             runnable.add(held, incarnation);
         }
     }
 
-    /** True if a step of a dead incarnation of {@code node} is under way: what it does has no effect. */
-    boolean isGhost(NodeId node) {
+    /**
+     * Returns whether the current step belongs to a crashed incarnation of {@code node}, and so must have no effect.
+     */
+    boolean isCrashed(NodeId node) {
         Incarnation now = running;
         return now != null && now.isDead() && now.node().id().equals(node);
     }
 
-    /** True if {@code path} is that of an actor of a dead incarnation. */
-    boolean isGhost(ActorPath path) {
-        Incarnation owner = population.ownerOf(path);
+    /** Returns whether the actor at {@code path} belongs to a crashed incarnation. */
+    boolean isCrashed(ActorPath path) {
+        Incarnation owner = registry.ownerOf(path);
         return owner != null && owner.isDead();
     }
 
@@ -311,13 +317,13 @@ public final class World {
             running = before;
         }
         if (depth == 0) {
-            buryTheDead();
+            cleanUpCrashed();
         }
     }
 
-    /** A dead node's mailboxes run on only to take their actors away, so those that were held have to run, too. */
-    private void buryTheDead() {
-        for (Incarnation dead = population.nextToCleanUp(); dead != null; dead = population.nextToCleanUp()) {
+    /** A crashed node's mailboxes must still run to stop their actors, so the deferred ones are made runnable too. */
+    private void cleanUpCrashed() {
+        for (Incarnation dead = registry.nextToCleanUp(); dead != null; dead = registry.nextToCleanUp()) {
             for (Runnable held : dead.release()) {
                 if (held instanceof Mailbox) {
                     runnable.add(held, dead);
@@ -339,12 +345,12 @@ public final class World {
 
     private void requireOwnThread() {
         if (Thread.currentThread() != thread) {
-            IllegalStateException stranger =
+            IllegalStateException wrongThread =
                     new IllegalStateException("Thread " + Thread.currentThread().getName()
                             + " touched the world of seed " + seed + ", which only thread " + thread.getName()
                             + " may: what is simulated must not start threads or complete futures on other executors");
-            failure = new SimulationFailure(this, stranger);
-            throw stranger;
+            failure = new SimulationFailure(this, wrongThread);
+            throw wrongThread;
         }
     }
 }

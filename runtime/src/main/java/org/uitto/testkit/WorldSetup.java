@@ -3,7 +3,7 @@ package org.uitto.testkit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;
 
-/** Tells the parts that Pekko creates by reflection in which world their actor system lives. */
+/** Passes the world to the components that Pekko creates by reflection. */
 final class WorldSetup extends Setup {
     private final World world;
 
@@ -11,7 +11,7 @@ final class WorldSetup extends Setup {
         this.world = world;
     }
 
-    /** The world of the system with these settings. */
+    /** Returns the world of the system with these settings. */
     static World worldOf(ActorSystem.Settings settings) {
         return settings.setup()
                 .get(WorldSetup.class)

@@ -1,11 +1,11 @@
 /**
- * Tests for replicated actors: {@link org.uitto.testkit.ReplicatedTestKit} runs them in simulated worlds, under faults drawn from a seed, and
- * judges what their clients were answered. A run that went wrong is repeated by its seed alone.
+ * Tests for replicated actors. {@link org.uitto.testkit.ReplicatedTestKit} runs them in a deterministic simulation with
+ * random faults, and checks their clients' histories. The seed alone reproduces a failed run.
  *
- * <p>A world is a real Pekko {@code ActorSystem}, unmodified, on one thread, with a virtual clock, and with simulated nodes, disks and network
- * around it. What runs there has to keep to a few rules. It takes time from Pekko's timers; it starts no thread and never blocks; it does not
- * depend on the order of {@code Set.of}, {@code Map.of} or identity hash codes, which differ from one JVM to the next. A thread from outside
- * that touches the world fails the run.
+ * <p>A simulated world is an unmodified Pekko {@code ActorSystem} on one thread, with a virtual clock and simulated
+ * nodes, disks and network. Code that runs in it must take its time from Pekko's timers, must not start threads or
+ * block, and must not depend on the order of {@code Set.of}, {@code Map.of} or identity hash codes, which differ
+ * between JVMs. Access from another thread fails the run.
  */
 @NullMarked
 package org.uitto.testkit;

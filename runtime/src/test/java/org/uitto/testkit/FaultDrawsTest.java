@@ -39,7 +39,7 @@ class FaultDrawsTest {
     @Test
     void takesNoSnapshotWhereASeedWantsNone() {
         long without = LongStream.rangeClosed(1, 100)
-                .filter(seed -> Swarm.drawn(World.ofSeed(seed)).snapshotAfterBytes() == Long.MAX_VALUE)
+                .filter(seed -> RunSetup.generate(World.ofSeed(seed)).snapshotAfterBytes() == Long.MAX_VALUE)
                 .findFirst()
                 .orElseThrow();
 

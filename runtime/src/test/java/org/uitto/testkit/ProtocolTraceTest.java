@@ -26,7 +26,7 @@ class ProtocolTraceTest {
         for (long seed = 1; seed <= 40; seed++) {
             List<TraceEvent> trace = ProtocolTraceRun.events(seed, COUNT, InjectedBug.NONE);
 
-            TraceSpecification.follow(trace);
+            TraceSpecification.validate(trace);
 
             Set<String> names = trace.stream().map(TraceEvent::name).collect(Collectors.toSet());
             assertTrue(
@@ -63,7 +63,7 @@ class ProtocolTraceTest {
         for (long seed = 1; seed <= 10; seed++) {
             List<TraceEvent> trace = ProtocolTraceRun.events(seed, count, InjectedBug.NONE);
 
-            TraceSpecification.follow(trace);
+            TraceSpecification.validate(trace);
 
             assertEquals(count, trace.size());
             assertEquals(4, count(trace, event -> event.name().equals("InitState")), "seed " + seed);
@@ -139,7 +139,7 @@ class ProtocolTraceTest {
 
         trace.add(received, trace.get(received));
 
-        assertThrows(AssertionError.class, () -> TraceSpecification.follow(trace));
+        assertThrows(AssertionError.class, () -> TraceSpecification.validate(trace));
     }
 
     @Test
@@ -178,7 +178,7 @@ class ProtocolTraceTest {
     }
 
     private static void assertRefused(List<TraceEvent> trace, String rule) {
-        AssertionError refused = assertThrows(AssertionError.class, () -> TraceSpecification.follow(trace));
+        AssertionError refused = assertThrows(AssertionError.class, () -> TraceSpecification.validate(trace));
         assertTrue(String.valueOf(refused.getMessage()).contains(rule), refused::getMessage);
     }
 

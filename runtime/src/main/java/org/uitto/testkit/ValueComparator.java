@@ -10,25 +10,25 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 
-/** Users' values as the bytes that Pekko Serialization makes of them: what is compared when a class has no equality. */
-final class UserValues {
+/** Compares users' values by their serialized form, for classes without {@code equals}. */
+final class ValueComparator {
     private final ActorSystem<?> system;
     private final Serialization serialization;
 
-    UserValues(ActorSystem<?> system) {
+    ValueComparator(ActorSystem<?> system) {
         this.system = system;
         this.serialization = SerializationExtension.get(system);
     }
 
-    /** Whose serialization it is. */
+    /** Returns the actor system whose serialization is used. */
     ActorSystem<?> system() {
         return system;
     }
 
-    /** A value at some moment. {@code bytes} is empty if it can't be serialized. */
-    record Print(String text, Optional<byte[]> bytes) {
-        /** True if nothing can be said against the two being the same. */
-        boolean matches(Print other) {
+    /** A snapshot of a value, to detect later changes. {@code bytes} is empty if the value cannot be serialized. */
+    record Fingerprint(String text, Optional<byte[]> bytes) {
+        /** Returns whether both have the same bytes, or the same text if either has no bytes. */
+        boolean matches(Fingerprint other) {
             if (bytes.isEmpty() || other.bytes().isEmpty()) {
                 return text.equals(other.text());
             }
@@ -36,11 +36,11 @@ final class UserValues {
         }
     }
 
-    Print print(Object value) {
-        return new Print(ValueFormatter.text(value), bytes(value));
+    Fingerprint fingerprint(Object value) {
+        return new Fingerprint(ValueFormatter.text(value), bytes(value));
     }
 
-    /** True if the two are equal, or at least have the same bytes. */
+    /** Returns whether the two values are equal, or have the same serialized form. */
     boolean same(Object one, Object other) {
         if (one.equals(other)) {
             return true;
@@ -56,7 +56,7 @@ final class UserValues {
         try {
             Serializer serializer = serialization.findSerializerFor(value);
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            // Some have the class in the manifest alone.
+            // Some serializers encode the class only in the manifest.
             bytes.writeBytes((serializer.identifier() + Serializers.manifestFor(serializer, value))
                     .getBytes(StandardCharsets.UTF_8));
             bytes.writeBytes(serialization.serialize(value).get());
@@ -66,8 +66,8 @@ final class UserValues {
         }
     }
 
-    /** Why {@code value} can't be serialized; empty if it can. */
-    Optional<String> trouble(Object value) {
+    /** Returns why {@code value} cannot be serialized; empty if it can. */
+    Optional<String> serializationError(Object value) {
         try {
             serialization.serialize(value).get();
             return Optional.empty();

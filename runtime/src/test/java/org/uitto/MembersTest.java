@@ -178,7 +178,7 @@ class MembersTest {
                                     change(MembershipChange.NONE.adding(D, atD()), Duration.ofSeconds(2));
                             assertEquals(Result.UNDER_WAY, waiting.result());
                             assertTrue(
-                                    waiting.reason().startsWith("It waits until [d] have the log of one."),
+                                    waiting.reason().startsWith("Waiting for [d] to catch up with the log of one."),
                                     waiting.reason());
                             return null;
                         });

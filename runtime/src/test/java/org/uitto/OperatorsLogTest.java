@@ -39,22 +39,22 @@ class OperatorsLogTest {
             for (String node : List.of("a", "b", "c")) {
                 Raft.get(cluster.startNode(node)).start(ReplicatedActor.of("one", Counter::new));
             }
-            lines.await("Node \\w leads group one from now on, in term \\d+");
+            lines.await("Node \\w became leader of group one in term \\d+");
             String leader = lines.all().stream()
-                    .filter(line -> line.contains(" leads group "))
+                    .filter(line -> line.contains(" became leader of group "))
                     .findFirst()
                     .orElseThrow()
                     .substring("Node ".length(), "Node ".length() + 1);
-            lines.await("Node [^" + leader + "] follows " + leader + " in group one from now on, in term \\d+");
+            lines.await("Node [^" + leader + "] follows leader " + leader + " of group one in term \\d+");
             awaitReady(cluster); // Else those that are left may not be enough to go on.
             lines.forget();
 
             cluster.stop(leader);
-            lines.await("Node [^" + leader + "] leads group one from now on, in term \\d+");
-            lines.await("Node [^" + leader + "] leads, and has no answers from " + leader + " any more");
+            lines.await("Node [^" + leader + "] became leader of group one in term \\d+");
+            lines.await("Leader [^" + leader + "] lost contact with " + leader);
             Raft.get(cluster.startNode(leader)).start(ReplicatedActor.of("one", Counter::new));
-            lines.await("Node [^" + leader + "] has answers from " + leader + " again");
-            lines.await("Node " + leader + " follows \\w in group one from now on, in term \\d+");
+            lines.await("Node [^" + leader + "] regained contact with " + leader);
+            lines.await("Node " + leader + " follows leader \\w of group one in term \\d+");
 
             assertTrue(lines.all().size() <= ABOUT_TEN, lines.all()::toString);
         }

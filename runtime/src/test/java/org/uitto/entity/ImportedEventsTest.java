@@ -88,7 +88,8 @@ class ImportedEventsTest {
         tell(new ShardingEnvelope<>("anna", new Purse.Burn(Rehearsal.asker())));
 
         assertEquals(
-                new ImportAnswer(3, Optional.of("The entity has had events of its own since event 3 was imported.")),
+                new ImportAnswer(
+                        3, Optional.of("The entity has persisted events of its own since event 3 was imported.")),
                 bring(3, new Purse.Changed(5)).reply());
         assertEquals(0, all.count());
     }

@@ -57,7 +57,7 @@ class PartTest {
                 ConfigurationException.class,
                 () -> Purse.entity().groups(ConfigFactory.parseString("uitto.entities.groups = 0")));
         assertTrue(
-                String.valueOf(refusal.getMessage()).startsWith("uitto.entities.groups (String: 1): 0 can't be."),
+                String.valueOf(refusal.getMessage()).startsWith("uitto.entities.groups (String: 1): 0 is invalid."),
                 refusal::getMessage);
         assertEquals(3, Purse.entity().withGroups(3).withRole("any").groups(ConfigFactory.empty()));
     }

@@ -175,9 +175,9 @@ class SpreadEntitiesTest {
         }
         NODES.forEach(node -> await(() -> hostedBy(node).equals(GROUPS)));
         assertEquals(OWNERS, joined(ClusterSharding.get(client).count(Purse.KEY, PATIENCE)));
-        assertEquals(1, refusalsOf("the entities of Purse can't be in 1 group now. They are in 3 groups"));
-        assertEquals(1, refusalsOf("the entities of Purse can't be in 8 groups now. They are in 3 groups"));
-        assertEquals(2, refusalsOf("can't be in"));
+        assertEquals(1, refusalsOf("entity type Purse cannot be changed to 1 group. It has 3 groups"));
+        assertEquals(1, refusalsOf("entity type Purse cannot be changed to 8 groups. It has 3 groups"));
+        assertEquals(2, refusalsOf("cannot be changed to"));
     }
 
     private long refusalsOf(String words) {
@@ -278,7 +278,7 @@ class SpreadEntitiesTest {
         int groups = joined(ClusterSharding.get(cluster.system("a")).groups(Purse.KEY, PATIENCE))
                 .size();
         NODES.forEach(node -> await(() -> hostedBy(node).equals(GROUPS.subList(0, groups))));
-        await(() -> refusalsOf("They are in " + groups + " group") == 2);
+        await(() -> refusalsOf("It has " + groups + " group") == 2);
         assertEquals(OWNERS, joined(ClusterSharding.get(cluster.system("c")).count(Purse.KEY, PATIENCE)));
     }
 }

@@ -131,7 +131,7 @@ class LeaseKeeperTest {
         pass(Duration.ofMillis(1));
 
         String reason = String.valueOf(loss().orElseThrow().getMessage());
-        assertTrue(reason.contains("could not be renewed for PT15S") && reason.contains("in PT5S"), reason);
+        assertTrue(reason.contains("could not be renewed for 15 s") && reason.contains("in 5 s"), reason);
         assertFalse(has());
         pass(TIMEOUT);
         assertEquals(0, losses.size(), "told once");
@@ -192,7 +192,7 @@ class LeaseKeeperTest {
 
         String said = String.valueOf(assertInstanceOf(LeaseTimeoutException.class, failure.getCause())
                 .getMessage());
-        assertTrue(said.contains("could not be acquired for x within PT5S"), said);
+        assertTrue(said.contains("could not be acquired for x within 5 s"), said);
         assertTrue(said.contains("uitto.members"), said);
     }
 

@@ -127,7 +127,7 @@ class PekkoLeaseTest {
 
             String reason =
                     String.valueOf(loss.get(60, TimeUnit.SECONDS).orElseThrow().getMessage());
-            assertTrue(reason.startsWith("The lease lease of x could not be renewed for PT2S"), reason);
+            assertTrue(reason.startsWith("The lease lease of x could not be renewed for 2 s"), reason);
             assertFalse(lease.checkLease());
             ExecutionException failure = assertThrows(ExecutionException.class, () -> outcome(lease.acquire()));
             assertInstanceOf(LeaseTimeoutException.class, failure.getCause());
@@ -168,8 +168,8 @@ class PekkoLeaseTest {
                     assertThrows(ConfigurationException.class, () -> lease(members.system("a"), "x"));
 
             String said = String.valueOf(refused.getMessage());
-            assertTrue(said.startsWith("uitto.lease.stop-margin (String: 1): PT1S is less than a tenth"), said);
-            assertTrue(said.contains("at least PT12S"), said);
+            assertTrue(said.startsWith("uitto.lease.stop-margin (String: 1): 1 s is less than 10 %"), said);
+            assertTrue(said.contains("at least 12 s"), said);
         }
         try (LoopbackMembers members = new LoopbackMembers(
                 ConfigFactory.parseString("uitto.lease.stop-margin = 118s").withFallback(SETTINGS), "a")) {

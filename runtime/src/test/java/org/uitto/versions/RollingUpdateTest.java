@@ -219,7 +219,7 @@ class RollingUpdateTest {
             assertEquals(
                     List.of(true),
                     leader.group().trouble().stream()
-                            .map(trouble -> trouble.contains("neither leads nor answers"))
+                            .map(trouble -> trouble.contains("will not lead or serve requests"))
                             .toList());
             return null;
         });

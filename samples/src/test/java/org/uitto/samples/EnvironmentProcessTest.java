@@ -94,7 +94,7 @@ class EnvironmentProcessTest {
     @Test
     void aNodeAndItsClientNeedNoFileAndLogLinesHaveADate() throws Exception {
         start("node");
-        await("node", () -> outputOf("node").contains("leads group counter"));
+        await("node", () -> outputOf("node").contains("became leader of group counter"));
 
         assertEquals(0, start("counter", "add", "5", "--timeout", "120").waitFor());
         assertEquals("5", outputOf("counter").strip());

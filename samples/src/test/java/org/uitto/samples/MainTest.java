@@ -179,7 +179,8 @@ class MainTest {
 
         assertEquals(3, run.exitCode());
         assertTrue(
-                run.err().startsWith("uitto.node (not set, this is the default): this system is no member"), run.err());
+                run.err().startsWith("uitto.node (not set, this is the default): this system is not a member"),
+                run.err());
     }
 
     @Test
@@ -193,9 +194,8 @@ class MainTest {
 
         assertEquals(3, run.exitCode());
         assertEquals(
-                "uitto.node (" + file + ": 2): \"d\" is none of the members in uitto.members, which are [a, b, c]. Name"
-                        + " one of them. If this node is to join groups that run already, leave uitto.members empty and"
-                        + " name some members in uitto.contact-points.",
+                "uitto.node (" + file
+                        + ": 2): \"d\" is not one of the members in uitto.members, which are [a, b, c]. Use one of them. To join existing groups instead, leave uitto.members empty and list some members in uitto.contact-points.",
                 run.err().strip());
     }
 

@@ -60,8 +60,8 @@ class RollingRestartTest {
                 String logs = logs(cluster);
                 assertEquals("none yet", load.lastFailure(), logs);
                 assertEquals(load.acknowledged(), load.sum(), "each addition is counted once");
-                assertTrue(logs.contains(" leads group counter from now on"), logs);
-                assertFalse(logs.contains(" misses "), logs);
+                assertTrue(logs.contains(" became leader of group counter"), logs);
+                assertFalse(logs.contains(" lost contact with leader "), logs);
                 assertTrue(load.longestPause().compareTo(LONGEST_ELECTION_TIMEOUT) < 0, () -> load.summary() + logs);
             }
         }

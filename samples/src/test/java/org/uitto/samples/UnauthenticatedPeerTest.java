@@ -127,9 +127,9 @@ class UnauthenticatedPeerTest {
         do { // Resends, because the first message may be lost before the connection is established.
             foreign.tell(cluster.contact("b"), "/system/uitto-group-counter~*", Kill.getInstance());
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-        } while (!Files.readString(cluster.outputOf("b")).contains("The replica of counter has ended"));
+        } while (!Files.readString(cluster.outputOf("b")).contains("The replica of counter terminated unexpectedly"));
 
-        awaitLogged("b", "The replica of counter has ended.*node b: (leader|follower of)");
+        awaitLogged("b", "The replica of counter terminated unexpectedly.*node b: (leader|follower of)");
         assertEquals(process, cluster.pid("b"));
     }
 

@@ -154,7 +154,7 @@ public final class MembershipOperation {
             return CompletableFuture.completedFuture(new MembershipOutcome(
                     Result.REFUSED,
                     current,
-                    "Leader " + leader.status().node() + " supports only protocol version "
+                    "The leader, " + leader.status().node() + ", supports only protocol version "
                             + leader.status().version() + ". Update it first."));
         }
         boolean isReplacement = !change.removed().isEmpty() && !change.voters().isEmpty();

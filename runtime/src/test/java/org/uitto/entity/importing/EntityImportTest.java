@@ -146,7 +146,7 @@ class EntityImportTest {
         assertEquals(
                 Map.of(
                         "Wallet|own",
-                        "An entity of this id is there already, with events of its own.",
+                        "An entity with this id already exists and has events of its own.",
                         "Wallet|shortened",
                         "Its events from 1 to 2 are not in the journal. To import its snapshot, name the old snapshot store with withSnapshotStore.",
                         "Wallet|emptied",
@@ -155,7 +155,7 @@ class EntityImportTest {
                         "Event 3 is a org.uitto.entity.importing.Wallet$Paid, and the event handler fails:"
                                 + " java.lang.IllegalStateException: Nothing was paid",
                         "Wallet|" + "a".repeat(1_001),
-                        "java.lang.IllegalArgumentException: The id of an entity has 1 to 1000 characters, not 1001"),
+                        "java.lang.IllegalArgumentException: An entity id must have 1 to 1000 characters, not 1001"),
                 outcome.reasons());
         assertEquals(Content.of(1), contentOf("own"));
         assertEquals(Content.of(1, 2, 3), contentOf("good"));
@@ -171,7 +171,7 @@ class EntityImportTest {
 
         ImportOutcome refused = joined(wallets().run());
         assertEquals(
-                Map.of("Wallet|anna", "The entity has had events of its own since event 2 was imported."),
+                Map.of("Wallet|anna", "The entity has persisted events of its own since event 2 was imported."),
                 refused.reasons());
         assertEquals(Content.of(1, 2, 7), contentOf("anna"));
 
@@ -201,7 +201,7 @@ class EntityImportTest {
         assertEquals(Content.of(1, 2, 3, 4, 5, 6), contentOf("anna"));
         book.write("Wallet|anna", (Object[]) paid(1));
         assertEquals(
-                Map.of("Wallet|anna", "The entity of this id is Purse:anna."),
+                Map.of("Wallet|anna", "The entity with this id was imported from Purse:anna."),
                 joined(wallets().run()).reasons());
     }
 

@@ -54,7 +54,7 @@ class FewLinesTest {
                         "Node a leads group g2, in term 7",
                         "Node a leads group g3, in term 7",
                         "Something else",
-                        "997 more like this, the last of them: Node a leads group g1000, in term 7"),
+                        "997 similar messages suppressed; the last was: Node a leads group g1000, in term 7"),
                 lines());
     }
 
@@ -68,7 +68,9 @@ class FewLinesTest {
 
         assertEquals(5, lines().size());
         assertEquals(
-                List.of("Group orders has a leader", "7 more like this, the last of them: Group restless has a leader"),
+                List.of(
+                        "Group orders has a leader",
+                        "7 similar messages suppressed; the last was: Group restless has a leader"),
                 lines().subList(3, 5));
     }
 

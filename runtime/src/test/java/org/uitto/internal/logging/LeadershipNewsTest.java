@@ -53,11 +53,11 @@ class LeadershipNewsTest {
 
         assertEquals(
                 List.of(
-                        "Node b follows a in group g from now on, in term 1",
-                        "Node b misses a, which led group g in term 1, and asks the others for their votes",
-                        "Node b leads group g from now on, in term 3",
-                        "Node b no longer leads group g, as it did in term 3",
-                        "Node b follows a in group g from now on, in term 4"),
+                        "Node b follows leader a of group g in term 1",
+                        "Node b lost contact with leader a of group g (term 1); starting an election",
+                        "Node b became leader of group g in term 3",
+                        "Node b is no longer the leader of group g (term 3)",
+                        "Node b follows leader a of group g in term 4"),
                 lines());
     }
 

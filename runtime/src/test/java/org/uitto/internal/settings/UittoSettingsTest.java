@@ -62,7 +62,7 @@ class UittoSettingsTest {
             assertRefused(
                     "uitto.events.keep = " + wrong,
                     "uitto.events.keep ($FILE: 5): \"" + wrong
-                            + "\" is neither log, nor all, nor a time from a minute on."
+                            + "\" is not log, all, or a duration of at least one minute."
                             + " Write a number and a unit, such as 7d.");
         }
     }
@@ -71,31 +71,27 @@ class UittoSettingsTest {
     void refusesANodeThatIsNoMember() throws IOException {
         assertRefused(
                 "uitto.node = d",
-                "uitto.node ($FILE: 5): \"d\" is none of the members in uitto.members, which are [a, b, c]. Name one of"
-                        + " them. If this node is to join groups that run already, leave uitto.members empty and name some"
-                        + " members in uitto.contact-points.");
+                "uitto.node ($FILE: 5): \"d\" is not one of the members in uitto.members, which are [a, b, c]. Use one of them. To join existing groups instead, leave uitto.members empty and list some members in uitto.contact-points.");
     }
 
     @Test
     void refusesTwoMembersAtOneAddress() throws IOException {
         assertRefused(
                 "uitto.members.c = \"127.0.0.1:7352\"",
-                "uitto.members.c ($FILE: 5): members b and c are both at 127.0.0.1:7352. Give each member an address of"
-                        + " its own.");
+                "uitto.members.c ($FILE: 5): members b and c are both at 127.0.0.1:7352. Give each member its own address.");
         assertRefused(
                 "uitto.members.c = \"localhost:7352\"",
-                "uitto.members.c ($FILE: 5): members b and c are both at localhost:7352. Give each member an address of"
-                        + " its own.");
+                "uitto.members.c ($FILE: 5): members b and c are both at localhost:7352. Give each member its own address.");
     }
 
     @Test
     void refusesAMemberWithoutAnAddress() throws IOException {
         assertRefused(
                 "uitto.members.c = \"here\"",
-                "uitto.members.c ($FILE: 5): \"here\" is no address. Write host:port, such as \"127.0.0.1:7351\".");
+                "uitto.members.c ($FILE: 5): \"here\" is not a valid address. Write host:port, such as \"127.0.0.1:7351\".");
         assertRefused(
                 "uitto.members.c = \"127.0.0.1:70000\"",
-                "uitto.members.c ($FILE: 5): \"127.0.0.1:70000\" is no address. Write host:port, such as"
+                "uitto.members.c ($FILE: 5): \"127.0.0.1:70000\" is not a valid address. Write host:port, such as"
                         + " \"127.0.0.1:7351\".");
     }
 
@@ -103,20 +99,18 @@ class UittoSettingsTest {
     void refusesAddressesThatPeopleWriteOtherwiseThanPekko() throws IOException {
         assertRefused(
                 "uitto.members.c = \"2001:db8::4:7351\"",
-                "uitto.members.c ($FILE: 5): \"2001:db8::4:7351\" is no address. Write the IPv6 address in brackets:"
+                "uitto.members.c ($FILE: 5): \"2001:db8::4:7351\" is not a valid address. Write the IPv6 address in brackets:"
                         + " \"[2001:db8::4]:7351\".");
         assertRefused(
                 "uitto.members.c = \"db_1:7351\"",
-                "uitto.members.c ($FILE: 5): \"db_1:7351\" is no address. The name of a host has no underscore, and Pekko"
-                        + " does not reach one that has. Give the machine another name, for which an alias will do, or"
-                        + " write its IP address.");
+                "uitto.members.c ($FILE: 5): \"db_1:7351\" is not a valid address. A host name must not contain an underscore; Pekko cannot connect to such a host. Use another name or an alias for the machine, or its IP address.");
         assertRefused(
                 "uitto.members { db1.example.com = \"10.0.0.1:7351\" }",
-                "uitto.members.db1 ($FILE: 5): an id with dots in it must be in quotes, or each dot begins a block. Write"
+                "uitto.members.db1 ($FILE: 5): an id that contains dots must be quoted, or each dot starts a nested block. Write"
                         + " \"db1.example.com\" = \"host:port\".");
         assertRefused(
                 "uitto.members = [\"10.0.0.1:7351\"]",
-                "uitto.members ($FILE: 5): each member needs an id. Write such as { a = \"10.0.0.1:7351\", b ="
+                "uitto.members ($FILE: 5): each member needs an id. Write, for example, { a = \"10.0.0.1:7351\", b ="
                         + " \"10.0.0.2:7351\" }.");
     }
 
@@ -143,32 +137,32 @@ class UittoSettingsTest {
     void refusesADurationThatCannotBeParsed() throws IOException {
         assertRefused(
                 "uitto.raft.heartbeat-interval = fast",
-                "uitto.raft.heartbeat-interval ($FILE: 5): \"fast\" is no duration. Write a number and a unit, such as"
+                "uitto.raft.heartbeat-interval ($FILE: 5): \"fast\" is not a duration. Write a number and a unit, such as"
                         + " \"100 ms\".");
         assertRefused(
                 "uitto.proxy.give-up-after = 10 parsecs",
-                "uitto.proxy.give-up-after ($FILE: 5): \"10 parsecs\" is no duration. Write a number and a unit, such as"
+                "uitto.proxy.give-up-after ($FILE: 5): \"10 parsecs\" is not a duration. Write a number and a unit, such as"
                         + " \"100 ms\".");
         assertRefused(
                 "uitto.raft.resend-interval = [1]",
-                "uitto.raft.resend-interval ($FILE: 5): [1] is no duration. Write a number and a unit, such as \"100"
+                "uitto.raft.resend-interval ($FILE: 5): [1] is not a duration. Write a number and a unit, such as \"100"
                         + " ms\".");
         assertRefused(
                 "uitto.raft.resend-interval = 0 s",
-                "uitto.raft.resend-interval ($FILE: 5): must be longer than nothing, such as \"100 ms\".");
+                "uitto.raft.resend-interval ($FILE: 5): must be a positive duration, such as \"100 ms\".");
     }
 
     @Test
     void refusesCountsAndSizesThatCannotBeParsed() throws IOException {
         assertRefused(
                 "uitto.proxy.max-waiting-commands = many",
-                "uitto.proxy.max-waiting-commands ($FILE: 5): \"many\" is no count. Write a whole number, such as 1000.");
+                "uitto.proxy.max-waiting-commands ($FILE: 5): \"many\" is not a count. Write a whole number, such as 1000.");
         assertRefused(
                 "uitto.proxy.max-waiting-commands = 0",
                 "uitto.proxy.max-waiting-commands ($FILE: 5): 0 must be 1 or more.");
         assertRefused(
                 "uitto.raft.max-in-flight-bytes = 4 MB per second",
-                "uitto.raft.max-in-flight-bytes ($FILE: 5): \"4 MB per second\" is no size. Write a number and a unit,"
+                "uitto.raft.max-in-flight-bytes ($FILE: 5): \"4 MB per second\" is not a size. Write a number and a unit,"
                         + " such as \"64 KiB\".");
     }
 
@@ -176,12 +170,10 @@ class UittoSettingsTest {
     void refusesLeasesThatCannotBe() throws IOException {
         assertRefused(
                 "uitto.raft.max-clock-drift = 1",
-                "uitto.raft.max-clock-drift ($FILE: 5): 1.0 is no part of a second that a clock may gain or lose in one."
-                        + " Set it from 0 to less than 1, such as 0.05.");
+                "uitto.raft.max-clock-drift ($FILE: 5): 1.0 is not a valid clock drift rate. It must be at least 0 and less than 1, for example 0.05 (5 %).");
         assertRefused(
                 "uitto.raft.max-clock-drift = little",
-                "uitto.raft.max-clock-drift ($FILE: 5): \"little\" is no part of a second that a clock may gain or lose in"
-                        + " one. Set it from 0 to less than 1, such as 0.05.");
+                "uitto.raft.max-clock-drift ($FILE: 5): \"little\" is not a valid clock drift rate. It must be at least 0 and less than 1, for example 0.05 (5 %).");
         assertRefused(
                 "uitto.raft.lease-reads = perhaps",
                 "uitto.raft.lease-reads ($FILE: 5): \"perhaps\" is neither on nor off.");
@@ -192,12 +184,12 @@ class UittoSettingsTest {
         assertRefused(
                 "uitto.raft.election-timeout.min = 300 ms",
                 "uitto.raft.election-timeout.min ($FILE: 5): 300 ms is less than four times uitto.raft.heartbeat-interval"
-                        + " (100 ms): a single late heartbeat would cost an election. Set it to 400 ms or more, or the"
+                        + " (100 ms): a single late heartbeat would trigger an election. Set it to 400 ms or more, or the"
                         + " interval to 75 ms or less.");
         assertRefused(
                 "uitto.raft.heartbeat-interval = 1 s",
                 "uitto.raft.election-timeout.min (not set, this is the default): 500 ms is less than four times"
-                        + " uitto.raft.heartbeat-interval (1000 ms): a single late heartbeat would cost an election. Set"
+                        + " uitto.raft.heartbeat-interval (1000 ms): a single late heartbeat would trigger an election. Set"
                         + " it to 4000 ms or more, or the interval to 125 ms or less.");
     }
 
@@ -206,15 +198,14 @@ class UittoSettingsTest {
         assertRefused(
                 "uitto.raft.election-timeout { min = 800 ms, max = 900 ms }",
                 "uitto.raft.election-timeout.max ($FILE: 5): 900 ms is too close to uitto.raft.election-timeout.min (800"
-                        + " ms): nodes would stand for election at the same time and split the votes. Set it to 1600 ms,"
-                        + " at least to 1200 ms.");
+                        + " ms): nodes would start elections at the same time and split the vote. Set it to 1600 ms, or at least 1200 ms.");
     }
 
     @Test
     void refusesAProviderWithoutRemoting() throws IOException {
         assertRefused(
                 "pekko.actor.provider = local",
-                "pekko.actor.provider ($FILE: 5): members talk over Pekko remoting. Set it to \"remote\", or to"
+                "pekko.actor.provider ($FILE: 5): members communicate over Pekko remoting. Set it to \"remote\", or to"
                         + " \"cluster\" if you use Pekko Cluster.");
     }
 
@@ -222,12 +213,11 @@ class UittoSettingsTest {
     void refusesAnAddressOtherThanTheMembers() throws IOException {
         assertRefused(
                 "pekko.remote.artery.canonical.port = 7352",
-                "pekko.remote.artery.canonical.port ($FILE: 5): 7352 is not where uitto.members says that this node is,"
+                "pekko.remote.artery.canonical.port ($FILE: 5): 7352 does not match this node's address in uitto.members,"
                         + " 127.0.0.1:7351. Set it to 7351.");
         assertRefused(
                 "pekko.remote.artery.canonical.hostname = localhost",
-                "pekko.remote.artery.canonical.hostname ($FILE: 5): \"localhost\" is not where uitto.members says that"
-                        + " this node is, 127.0.0.1:7351. Set it to \"127.0.0.1\".");
+                "pekko.remote.artery.canonical.hostname ($FILE: 5): \"localhost\" does not match this node's address in uitto.members, 127.0.0.1:7351. Set it to \"127.0.0.1\".");
     }
 
     @Test
@@ -258,7 +248,7 @@ class UittoSettingsTest {
         assertEquals(64 * 1024, settings.raft().snapshotChunkBytes());
         assertEquals(84 * 1024, settings.replica().maxEventBytes());
         assertEquals(
-                "with this no message carries more than 86016 bytes, so that is what these settings come to:"
+                "this limits the payload of a message to 86016 bytes, which also caps these settings:"
                         + " uitto.raft.max-append-bytes, uitto.replica.max-event-bytes, uitto.replica.max-answer-bytes,"
                         + " uitto.proxy.max-batch-bytes, uitto.proxy.max-command-bytes.",
                 MessageSizes.review(config).orElseThrow().text());
@@ -269,8 +259,7 @@ class UittoSettingsTest {
     void saysThatMessagesHaveNoRoomForWhatMayGoInPieces() throws IOException {
         assertEquals(Optional.empty(), MessageSizes.reviewChunking(config("")));
         assertEquals(
-                "with this no more than 8372224 bytes go in pieces, though uitto.pieces.max-bytes is 9437184. A node can't"
-                        + " follow a group whose others send more: set it to the same on all, 9453568 bytes or more.",
+                "this limits chunked messages to 8372224 bytes, although uitto.pieces.max-bytes is 9437184. A node cannot follow a group whose other members send larger messages: set it to the same value on all nodes, 9453568 bytes or more.",
                 MessageSizes.reviewChunking(config("uitto.kryo.limits.max-message-bytes = 8 MiB"))
                         .orElseThrow()
                         .text());
@@ -280,7 +269,7 @@ class UittoSettingsTest {
     void refusesMessagesThatCouldHoldNextToNothing() throws IOException {
         assertRefused(
                 "uitto.kryo.limits.max-message-bytes = 20 KiB",
-                "uitto.kryo.limits.max-message-bytes ($FILE: 5): 20480 bytes are too few for what nodes tell each other."
+                "uitto.kryo.limits.max-message-bytes ($FILE: 5): 20480 bytes is too small for the messages between nodes."
                         + " Set it to 32768 bytes or more, on every node.");
     }
 
@@ -288,8 +277,7 @@ class UittoSettingsTest {
     void refusesElectionTimeoutsThatAHeartbeatMayTake() throws IOException {
         assertRefused(
                 "uitto.raft { heartbeat-interval = 0.2 ms, election-timeout { min = 1 ms, max = 2 ms } }",
-                "uitto.raft.election-timeout.min ($FILE: 5): 1 ms is less than a heartbeat may be under way: there would be"
-                        + " one election after the other. Set it to 500 ms, at least to 10 ms.");
+                "uitto.raft.election-timeout.min ($FILE: 5): 1 ms is shorter than a heartbeat can take to arrive, which would cause constant elections. Set it to 500 ms, or at least 10 ms.");
     }
 
     @Test
@@ -303,7 +291,7 @@ class UittoSettingsTest {
     void refusesAContactPointThatIsNoAddress() throws IOException {
         assertRefused(
                 "uitto.contact-points = [\"somewhere\"]",
-                "uitto.contact-points ($FILE: 5): \"somewhere\" is no address. Write host:port, such as"
+                "uitto.contact-points ($FILE: 5): \"somewhere\" is not a valid address. Write host:port, such as"
                         + " \"127.0.0.1:7351\".");
     }
 
@@ -311,15 +299,14 @@ class UittoSettingsTest {
     void refusesAMemberWhoseActorSystemHasAnotherName() throws IOException {
         assertRefused(
                 "uitto.system-name = other",
-                "uitto.system-name ($FILE: 5): this node is a member, and its actor system is \"system\", not \"other\":"
-                        + " nobody would reach it. Give the actor systems of all members the same name, and that here.");
+                "uitto.system-name ($FILE: 5): this node is a member, but its actor system is named \"system\", not \"other\", so it would be unreachable. Give the actor systems of all members the same name, and set that name here.");
     }
 
     @Test
     void refusesAnAddressWithBlanks() throws IOException {
         assertRefused(
                 "uitto.contact-points = [\"somewhere: 7351 \"]",
-                "uitto.contact-points ($FILE: 5): \"somewhere: 7351 \" is no address. Leave out the blanks:"
+                "uitto.contact-points ($FILE: 5): \"somewhere: 7351 \" is not a valid address. Remove the whitespace:"
                         + " \"somewhere:7351\".");
     }
 
@@ -331,8 +318,7 @@ class UittoSettingsTest {
                     InvalidSettings.class, () -> Raft.get(system).start(ReplicatedActor.of("counter", Counter::new)));
 
             assertEquals(
-                    "uitto.node (not set, this is the default): this system is no member, so it can't run a replica of"
-                            + " counter. Name one of uitto.members, or use Raft.ref instead of Raft.start.",
+                    "uitto.node (not set, this is the default): this system is not a member, so it cannot run a replica of counter. Set it to one of uitto.members, or use Raft.ref instead of Raft.start.",
                     refusal.getMessage());
         } finally {
             system.terminate();
@@ -347,8 +333,7 @@ class UittoSettingsTest {
                     assertThrows(InvalidSettings.class, () -> Raft.get(system).ref(Counter.Command.class, "counter"));
 
             assertEquals(
-                    "uitto.contact-points (not set, this is the default): nobody to ask for the leader of counter. Name at"
-                            + " least one member here as host:port, or all of them in uitto.members.",
+                    "uitto.contact-points (not set, this is the default): no address is configured to find the leader of counter. List at least one member here as host:port, or all of them in uitto.members.",
                     refusal.getMessage());
         } finally {
             system.terminate();

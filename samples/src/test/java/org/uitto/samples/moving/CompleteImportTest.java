@@ -136,7 +136,7 @@ class CompleteImportTest {
 
         assertEquals(321, add("open", 0));
         assertEquals(1, outcome.entities());
-        assertLeftOut(outcome, "used", "has had events of its own since event 1");
+        assertLeftOut(outcome, "used", "has persisted events of its own since event 1");
     }
 
     @Test

@@ -70,7 +70,7 @@ class ProxyMailboxTest {
             proxy.tell(new SessionOpened(1));
             proxy.tell("nobody awaits this");
             assertEquals(
-                    "proxy has 3 commands that it has not looked at yet (uitto.proxy.max-waiting-commands)",
+                    "proxy is overloaded: its mailbox holds 3 commands (uitto.proxy.max-waiting-commands)",
                     refused.getMessage());
             waiting.forEach(asked -> assertFalse(asked.isDone()));
 

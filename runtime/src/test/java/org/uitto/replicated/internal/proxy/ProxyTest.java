@@ -323,7 +323,7 @@ class ProxyTest {
 
         assertTrue(overloaded.isWithoutEffect());
         assertEquals(
-                "The proxy of words holds back 10 commands already (uitto.proxy.max-waiting-commands)",
+                "The proxy of words is overloaded: 10 commands are already waiting (uitto.proxy.max-waiting-commands)",
                 overloaded.getMessage());
         assertTrue(waiting.stream().noneMatch(CompletableFuture::isDone));
     }
@@ -351,7 +351,7 @@ class ProxyTest {
 
         bench.answer(new Replied(first(sent), CommandResult.ANY_ATTEMPT, ByteString.fromArray(new byte[] {0})));
 
-        assertTrue(failure(UnknownOutcome.class, reply).toString().contains("keeps only the latest"));
+        assertTrue(failure(UnknownOutcome.class, reply).toString().contains("keeps only the most recent"));
     }
 
     @Test

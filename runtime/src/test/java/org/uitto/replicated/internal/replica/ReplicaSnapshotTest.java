@@ -176,7 +176,7 @@ class ReplicaSnapshotTest {
         assertThrows(CancellationException.class, () -> underWay.draft().add(ByteString.fromString("more")));
         SnapshotOutcome outcome = asked(bench, () -> {});
         assertEquals(SnapshotOutcome.Result.FAILED, outcome.result());
-        assertTrue(outcome.trouble().orElse("").contains("takes no part"), outcome::toString);
+        assertTrue(outcome.trouble().orElse("").contains("has stopped participating"), outcome::toString);
     }
 
     @Test

@@ -123,7 +123,7 @@ class StateRepairTest {
         assertTold(new SnapshotRequest(HERE, 0));
         assertEquals(Failure.NOT_LEADER, assertInstanceOf(Failed.class, read()).failure());
         bench.proxy.expectMessageClass(LeaderInfo.class, PATIENCE);
-        assertTrue(trouble().orElse("").contains("not that of the majority after index 2"));
+        assertTrue(trouble().orElse("").contains("has diverged from the majority at index 2"));
         bench.replica.tell(new Comparison(new SnapshotOffer(OTHER.node(), snapshotAt(1))));
         assertEquals(
                 new ReplaceState(snapshotAt(1), OTHER.node()),
@@ -148,7 +148,7 @@ class StateRepairTest {
         differs(3);
 
         String trouble = trouble().orElse("");
-        assertTrue(trouble.contains("differs again") && trouble.contains("docs/guide/testing.md"), trouble);
+        assertTrue(trouble.contains("has diverged again") && trouble.contains("docs/guide/testing.md"), trouble);
     }
 
     @Test

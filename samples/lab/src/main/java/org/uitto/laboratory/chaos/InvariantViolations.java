@@ -20,7 +20,7 @@ final class InvariantViolations {
             "can't be applied on this node",
             "can't be restored on this node",
             "can't be taken over on this node",
-            "is not that of the majority",
+            "has diverged from the majority",
             "none is that of a majority");
 
     private InvariantViolations() {}

@@ -33,7 +33,7 @@ class InvariantViolationsTest {
     @Test
     void reportsDivergenceEvenAfterItWasRepaired() throws IOException {
         String differed =
-                "ERROR StateRepair: kv on node a: The state of this replica is not that of the majority after index 7.";
+                "ERROR StateRepair: kv on node a: The state of this replica has diverged from the majority at index 7.";
 
         assertEquals(Optional.of("node a said: " + differed), violationLoggedBy("a", differed));
     }

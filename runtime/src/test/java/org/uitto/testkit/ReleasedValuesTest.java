@@ -120,7 +120,7 @@ class ReleasedValuesTest {
 
     @Test
     void refusesToForgetAValue() {
-        assertSays(values(Paid.class), "\"" + NAME + "\"", "is no value of this test any more");
+        assertSays(values(Paid.class), "\"" + NAME + "\"", "is no longer a value of this test");
     }
 
     @Test

@@ -145,7 +145,7 @@ class ReplicatedTestKitTest {
                         .seeds(1, 100)
                         .check(Models.of(new Tallies.Model())));
 
-        assertSays(failure, "can't be explained by any order");
+        assertSays(failure, "is not linearizable: no order of the commands");
     }
 
     @Test
@@ -154,7 +154,7 @@ class ReplicatedTestKitTest {
                 TestKitFailure.class,
                 () -> kit(Tallies.CountsInAField::new).seeds(1, 100).check(Models.sequential()));
 
-        assertSays(failure, "can't be explained by any order");
+        assertSays(failure, "is not linearizable: no order of the commands");
     }
 
     @Test
@@ -172,7 +172,7 @@ class ReplicatedTestKitTest {
                         .check(Models.sequential()));
 
         assertTrue(
-                String.valueOf(failure.getMessage()).contains("came down to 1 client, 1 command, 0 faults"),
+                String.valueOf(failure.getMessage()).contains("shrunk to 1 client, 1 command, 0 faults"),
                 failure::getMessage);
         assertTrue(failure.story().steps().size() < 20, failure::getMessage);
         TestKitFailure again = assertThrows(

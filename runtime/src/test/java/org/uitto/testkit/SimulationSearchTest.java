@@ -43,8 +43,8 @@ class SimulationSearchTest {
                 SimulationSearch.run(new Plan(1, 100, LONG, 1), Sabotages.VOTE_NOT_PERSISTED, LONG, soFar -> {});
 
         String text = String.valueOf(result.violation().orElseThrow().failure().getMessage());
-        assertTrue(text.startsWith("A term is durable before it is told of: [n"), text);
-        assertTrue(text.contains("which came down to 0 clients, 0 commands, 0 faults."), text);
+        assertTrue(text.startsWith("A term is durable before it is sent: [n"), text);
+        assertTrue(text.contains("shrunk to 0 clients, 0 commands, 0 faults."), text);
         assertTrue(text.contains(" asks for votes in term 1\n"), text);
     }
 

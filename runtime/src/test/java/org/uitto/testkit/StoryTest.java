@@ -17,7 +17,7 @@ class StoryTest {
         story.message(2_500_000, "c1", "n1", "Add[amount=5]");
         story.note(3_000_000, Story.Kind.FAULT, "n2", "crashes");
         story.message(4_000_000, "n1", "c1", "Value[<5> & more]");
-        story.noteForAll(5_000_000, "the network is whole again");
+        story.noteForAll(5_000_000, "the network is healed");
         return story;
     }
 
@@ -29,7 +29,7 @@ class StoryTest {
                      2.500  o----->     |     c1 -> n1: Add[amount=5]
                      3.000  |     |     X     n2 crashes
                      4.000  <-----o     |     n1 -> c1: Value[<5> & more]
-                     5.000  =============     the network is whole again
+                     5.000  =============     the network is healed
                 """, story().text());
     }
 
@@ -53,6 +53,6 @@ class StoryTest {
 
         assertEquals(100, story.leftOut());
         assertEquals("step 500", story.steps().get(399).text());
-        assertTrue(story.text().contains("(100 steps before are left out)"));
+        assertTrue(story.text().contains("(100 earlier steps omitted)"));
     }
 }

@@ -162,8 +162,8 @@ final class FaultInjector {
         if (!active) {
             return;
         }
-        NodeId drawn = nodes.get(fault.node());
-        NodeId node = fault.isAtLeader() ? latestLeader.orElse(drawn) : drawn;
+        NodeId planned = nodes.get(fault.node());
+        NodeId node = fault.isAtLeader() ? latestLeader.orElse(planned) : planned;
         Link link = new Link(node, nodes.get(fault.other()));
         Duration duration = fault.lasting();
         SimulatedDisk disk = world.disks().of(node);

@@ -163,7 +163,7 @@ final class OperatorInvariants {
         }
     }
 
-    /** Has the next event that {@code node} applies corrupt its state. */
+    /** Makes the next event that {@code node} applies corrupt its state. */
     void corrupt(NodeId node) {
         toCorrupt.add(node);
     }

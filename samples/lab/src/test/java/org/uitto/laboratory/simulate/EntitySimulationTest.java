@@ -92,6 +92,6 @@ class EntitySimulationTest {
         Throwable found = search(30, StaleEntity::new).violation().orElseThrow().failure();
 
         assertTrue(found instanceof TestKitFailure, found::toString);
-        assertTrue(String.valueOf(found.getMessage()).contains("which came down to "), found::toString);
+        assertTrue(String.valueOf(found.getMessage()).contains(", shrunk to "), found::toString);
     }
 }

@@ -22,9 +22,9 @@ import org.uitto.replicated.MembershipOutcome.Result;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.AgreedVersion;
 
-/** What nodes do once their group has agreed on a version. */
+/** Tests what changes on the nodes once their group has agreed on a protocol version. */
 class AgreedVersionTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
 
     private static MembershipOutcome agree(ActorSystem<?> system, int version, Duration timeout) {
@@ -36,7 +36,7 @@ class AgreedVersionTest {
                 .join();
     }
 
-    /** How many bytes an ordinary message takes. */
+    /** Returns the serialized size of an ordinary message. */
     private static int messageBytes(ActorSystem<?> system) {
         ByteBuffer buffer = ByteBuffer.allocate(1_000);
         try {
@@ -65,7 +65,7 @@ class AgreedVersionTest {
     }
 
     @Test
-    void messagesAreDescribedOnceTheGroupHasAgreed() throws Exception {
+    void messagesEmbedTheirSchemaOnceTheGroupHasAgreed() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(
                 ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\""),
                 NODES.toArray(String[]::new))) {
@@ -73,29 +73,28 @@ class AgreedVersionTest {
             ActorSystem<Void> client = cluster.startClient("client");
             int before = messageBytes(cluster.system("a"));
 
-            MembershipOutcome tooFar = agree(client, ProtocolVersion.PRESENT + 1, PATIENCE);
+            MembershipOutcome tooFar = agree(client, ProtocolVersion.PRESENT + 1, TIMEOUT);
             assertEquals(Result.REFUSED, tooFar.result());
             assertTrue(tooFar.reason().contains("supports only protocol version 3"), tooFar.reason());
             assertEquals(
-                    Result.DONE,
-                    agree(client, ProtocolVersion.PRESENT, PATIENCE).result());
+                    Result.DONE, agree(client, ProtocolVersion.PRESENT, TIMEOUT).result());
 
             TestProbe<Object> probe = TestProbe.create(client);
             for (String node : NODES) {
-                probe.awaitAssert(PATIENCE, () -> {
+                probe.awaitAssert(TIMEOUT, () -> {
                     assertTrue(messageBytes(cluster.system(node)) > before, node);
                     return null;
                 });
                 GroupStatus status = Raft.get(client)
                         .operations()
-                        .status("one", cluster.contact(node), PATIENCE)
+                        .status("one", cluster.contact(node), TIMEOUT)
                         .toCompletableFuture()
                         .get(90, TimeUnit.SECONDS)
                         .group();
                 assertEquals(ProtocolVersion.PRESENT, status.version());
                 assertEquals(ProtocolVersion.PRESENT, status.configuration().version());
             }
-            assertEquals(before, messageBytes(client), "a client is no member, and has its own settings");
+            assertEquals(before, messageBytes(client), "a client is not a member, and uses its own settings");
         }
     }
 }

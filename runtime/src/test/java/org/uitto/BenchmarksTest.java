@@ -14,7 +14,7 @@ import org.uitto.core.RulesBenchmark;
 import org.uitto.replicated.internal.replica.AskReferenceBenchmark;
 import org.uitto.replicated.internal.replica.CommandPathBenchmark;
 
-/** The benchmarks of single parts can be run; what they measure is for whoever runs them. */
+/** Smoke test of the microbenchmarks. Their results are not checked. */
 class BenchmarksTest {
     @ParameterizedTest
     @ValueSource(classes = {AskReferenceBenchmark.class, CommandPathBenchmark.class, RulesBenchmark.class})

@@ -6,7 +6,7 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** The smallest replicated actor: what the tests of this module run. */
+/** A minimal replicated actor for the tests of this module. */
 public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.Incremented, Counter.State> {
     public sealed interface Command extends KryoSerializable {}
 

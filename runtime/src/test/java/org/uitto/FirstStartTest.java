@@ -9,19 +9,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.role.internal.RaftSetup;
 
-/** What the nodes of a new cluster say while they are started one after the other, by hand. */
+/** Tests what the nodes of a new cluster log while they are started manually, one after the other. */
 @Timeout(180)
 class FirstStartTest {
     private static final String NEW = ": group one is new here, and bootstraps once all its members have been started";
 
-    /** Within which the nodes go round often enough to say all again, if they did. */
+    /** The election timeout is short enough that a line logged on every timeout would appear repeatedly. */
     private static final String SETTINGS = """
             uitto.log.journal = "pekko.persistence.journal.inmem"
             uitto.raft.election-timeout { min = 400 ms, max = 600 ms }
             """;
 
     @Test
-    void eachNodeSaysOnceForWhomItWaitsAndLaterThatItsDiskIsNew() throws Exception {
+    void logsMissingMembersOnceAndReportsANewDisk() throws Exception {
         try (LoggedLines lines = new LoggedLines(RaftSetup.class);
                 LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b", "c")) {
             ReplicatedActor<Counter.Command> one = ReplicatedActor.of("one", Counter::new);
@@ -40,8 +40,8 @@ class FirstStartTest {
                     .toList();
             assertEquals(waits.size(), Set.copyOf(waits).size(), waits::toString);
 
-            cluster.stop("b"); // With all that it knew.
-            lines.forget();
+            cluster.stop("b"); // Loses all its data.
+            lines.clear();
             Raft.get(cluster.startNode("b")).start(one);
             lines.await(
                     "Node b does not vote in group one yet: its disk is new to the group, so it copies all data from the other members. ");

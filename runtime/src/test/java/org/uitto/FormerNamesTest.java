@@ -17,7 +17,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 import scala.Option;
 
-/** Settings that name classes as the first release did are in force. */
+/** Settings that use the class names of release 0.1 still work. */
 class FormerNamesTest {
     private static final Config FORMER = ConfigFactory.parseString("""
             uitto.proxy.mailbox.mailbox-type = "org.uitto.replicated.ProxyMailbox"
@@ -30,7 +30,7 @@ class FormerNamesTest {
             """);
 
     @Test
-    void aSystemStartsAndSerializesWithThem() {
+    void startsAndSerializesWithFormerClassNames() {
         ActorSystem system = ActorSystem.create("former", FORMER.withFallback(ConfigFactory.load()));
         try {
             assertEquals(

@@ -20,16 +20,16 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** What happens in one group is nothing to the others. Election timeouts are so long that no busy machine causes elections. */
+/** Groups do not affect each other. Election timeouts are long, so that a busy machine causes no elections. */
 class GroupIsolationTest extends LoopbackGroups {
-    private static final Config UNHURRIED = ConfigFactory.parseString("""
+    private static final Config SETTINGS = ConfigFactory.parseString("""
         uitto.log.journal = "pekko.persistence.journal.inmem"
         uitto.proxy.give-up-after = 120 s
         uitto.raft.election-timeout { min = 4 s, max = 8 s }
         """);
 
     GroupIsolationTest() throws Exception {
-        super(UNHURRIED);
+        super(SETTINGS);
     }
 
     private GroupStatus raftStatus(String node, String name) throws Exception {
@@ -49,12 +49,12 @@ class GroupIsolationTest extends LoopbackGroups {
                     throw new AssertionError(e);
                 }
             }
-            throw new AssertionError("Nobody leads " + name);
+            throw new AssertionError("No leader in " + name);
         });
     }
 
     @Test
-    void aGroupThatIsStoppedOnItsLeaderIsHandedOverFirst() throws Exception {
+    void stoppingAGroupOnItsLeaderTransfersLeadershipFirst() throws Exception {
         startCounter("one");
         increment("a", "one");
         String leader = leaderOf("one");
@@ -127,21 +127,21 @@ class GroupIsolationTest extends LoopbackGroups {
 
     @Test
     @Tag("thorough")
-    @DisplayName("K11 I5 a command handler that blocks holds up no other group, and does not cost its own the leader")
-    void aCommandHandlerThatBlocksHoldsUpNoOtherGroup() throws Exception {
-        aBlockedGroupHoldsUpNoOther(new CountDownLatch(1), new CountDownLatch(0), new CountDownLatch(1));
+    @DisplayName("K11 I5 a blocking command handler delays no other group and causes no leader change")
+    void aBlockingCommandHandlerDelaysNoOtherGroup() throws Exception {
+        assertBlockedGroupDelaysNoOther(new CountDownLatch(1), new CountDownLatch(0), new CountDownLatch(1));
     }
 
     @Tag("thorough")
     @Test
-    @DisplayName("K11 I5 an event handler that blocks holds up no other group, and does not cost its own the leader")
-    void anEventHandlerThatBlocksHoldsUpNoOtherGroup() throws Exception {
+    @DisplayName("K11 I5 a blocking event handler delays no other group and causes no leader change")
+    void aBlockingEventHandlerDelaysNoOtherGroup() throws Exception {
         // On the leader an event is applied as soon as its command is handled.
-        aBlockedGroupHoldsUpNoOther(new CountDownLatch(0), new CountDownLatch(1), new CountDownLatch(1));
+        assertBlockedGroupDelaysNoOther(new CountDownLatch(0), new CountDownLatch(1), new CountDownLatch(1));
     }
 
-    private void aBlockedGroupHoldsUpNoOther(CountDownLatch handling, CountDownLatch applying, CountDownLatch reached)
-            throws Exception {
+    private void assertBlockedGroupDelaysNoOther(
+            CountDownLatch handling, CountDownLatch applying, CountDownLatch reached) throws Exception {
         NODES.forEach(node ->
                 raft(node).start(ReplicatedActor.of("blocked", () -> new Blocking(handling, applying, reached))));
         startCounter("free");

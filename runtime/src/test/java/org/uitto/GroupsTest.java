@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.GroupId;
 import org.uitto.role.GroupStatus.Role;
 
-/** Many groups on the same nodes: each with a life of its own. */
+/** Tests many groups on the same nodes, each with its own lifecycle. */
 class GroupsTest extends LoopbackGroups {
     private static final Config IN_MEMORY = ConfigFactory.parseString("""
         uitto.log.journal = "pekko.persistence.journal.inmem"
@@ -31,7 +31,7 @@ class GroupsTest extends LoopbackGroups {
     }
 
     @Test
-    void groupsAreStartedListedAndStoppedWhileOthersGoOn() throws Exception {
+    void groupsStartAndStopIndependently() throws Exception {
         startCounter("one");
         startCounter("two");
         assertEquals(1, increment("a", "one"));
@@ -52,14 +52,14 @@ class GroupsTest extends LoopbackGroups {
     }
 
     @Test
-    void whatIsStartedWhileItIsBeingStoppedRunsInTheEnd() throws Exception {
+    void aGroupStartedWhileStoppingEventuallyRuns() throws Exception {
         startCounter("one");
         increment("a", "one");
 
         CompletionStage<org.apache.pekko.Done> stopped = raft("a").stop("one");
         raft("a").start(ReplicatedActor.of("one", Counter::new));
         joined(stopped);
-        raft("b").start(ReplicatedActor.of("one", Counter::new)); // Runs already.
+        raft("b").start(ReplicatedActor.of("one", Counter::new)); // Already running.
 
         TestProbe.create(cluster.system("a")).awaitAssert(PATIENCE, () -> {
             assertEquals(List.of(new GroupId("one")), raft("a").groups());
@@ -69,14 +69,14 @@ class GroupsTest extends LoopbackGroups {
     }
 
     @Test
-    void stoppingWhatDoesNotRunIsDoneAtOnce() throws Exception {
+    void stoppingAnUnknownGroupCompletesImmediately() throws Exception {
         joined(raft("a").stop("nothing"));
 
         assertEquals(List.of(), raft("a").groups());
     }
 
     @Test
-    @DisplayName("G7 leaders move to the nodes that they are preferred on")
+    @DisplayName("G7 leadership moves to the preferred nodes")
     void leadersMoveToTheirPreferredNodes() throws Exception {
         for (String preferred : NODES) {
             NODES.forEach(node -> raft(node)
@@ -97,8 +97,8 @@ class GroupsTest extends LoopbackGroups {
 
     @Tag("thorough")
     @Test
-    @DisplayName("I8 a group that is stopped on all nodes goes on where it was when it is started again")
-    void aGroupThatIsStoppedEverywhereGoesOnWhereItWas() throws Exception {
+    @DisplayName("I8 a group that was stopped on all nodes keeps its state when it is restarted")
+    void aGroupStoppedOnAllNodesKeepsItsState() throws Exception {
         startCounter("one");
         assertEquals(1, increment("b", "one"));
 
@@ -136,12 +136,12 @@ class GroupsTest extends LoopbackGroups {
 
     @Tag("thorough")
     @Test
-    @DisplayName("L6 a group ends on all nodes at once, also during its election, a hand-over and a snapshot")
-    void aGroupEndsOnAllNodesAtOnce() throws Exception {
+    @DisplayName("L6 a group stops on all nodes at once, also during an election, a leadership transfer and a snapshot")
+    void aGroupStopsOnAllNodesAtOnce() throws Exception {
         long counted = 0;
         for (int round = 0; round < 3; round++) {
             startCounter("one");
-            if (round > 0) { // Else it ends before anybody has been elected.
+            if (round > 0) { // In round 0, the group stops before a leader is elected.
                 assertEquals(++counted, increment("a", "one"));
             }
             if (round == 2) {
@@ -166,8 +166,8 @@ class GroupsTest extends LoopbackGroups {
 
     @Tag("thorough")
     @Test
-    @DisplayName("I7 groups that start again together all get their leaders, and have no threads of their own")
-    void manyGroupsStartAgainTogether() throws Exception {
+    @DisplayName("I7 groups that restart together all elect leaders, and have no threads of their own")
+    void manyGroupsRestartTogether() throws Exception {
         int count = 100;
         startCounter("first");
         increment("a", "first");

@@ -29,14 +29,17 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 
-/** States whose bytes are never all in memory: written, read at a start, taken over by another node, backed up and restored. */
-@Timeout(value = 900, threadMode = SEPARATE_THREAD) // A restore, too, waits in a way that no interrupt ends.
+/**
+ * Tests snapshots that are streamed and never fully in memory: writing, recovery, transfer to another node, backup and
+ * restore.
+ */
+@Timeout(value = 900, threadMode = SEPARATE_THREAD) // A restore also waits uninterruptibly.
 class LargeStateTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final String NAME = "noise";
 
-    /** One thread runs the replica that waits for its bytes, and the storage that it waits for. */
-    private static final String SETTINGS = LoopbackCluster.UNHURRIED + Noise.REGISTRATIONS + """
+    /** A single thread runs both the replica that waits for snapshot bytes and the storage that supplies them. */
+    private static final String SETTINGS = LoopbackCluster.UNHURRIED + LargeStateBehavior.REGISTRATIONS + """
             uitto.log.snapshot-store = "uitto.snapshot-store"
             uitto.snapshot { retained-log-bytes = 1 B, buffer-bytes = 1 MiB, chunk-bytes = 200 KiB }
             uitto.kryo.limits.max-message-bytes = 4 MiB
@@ -60,58 +63,58 @@ class LargeStateTest {
 
     private ActorSystem<Void> start(LoopbackCluster cluster, String node) {
         ActorSystem<Void> system = cluster.startNode(node, dataOf(node));
-        Raft.get(system).start(ReplicatedActor.of(NAME, Noise::new));
+        Raft.get(system).start(ReplicatedActor.of(NAME, LargeStateBehavior::new));
         return system;
     }
 
     private static long grow(ActorSystem<?> system, long blocks) {
-        return joined(AskPattern.<Noise.Grow, Long>ask(
-                Raft.get(system).ref(Noise.Grow.class, NAME),
-                replyTo -> new Noise.Grow(blocks, replyTo),
-                PATIENCE,
+        return joined(AskPattern.<LargeStateBehavior.Grow, Long>ask(
+                Raft.get(system).ref(LargeStateBehavior.Grow.class, NAME),
+                replyTo -> new LargeStateBehavior.Grow(blocks, replyTo),
+                TIMEOUT,
                 system.scheduler()));
     }
 
     private static void awaitOwnState(ActorSystem<?> node, long blocks) {
-        TestProbe.create(node).awaitAssert(PATIENCE, () -> {
+        TestProbe.create(node).awaitAssert(TIMEOUT, () -> {
             long found = joined(Raft.get(node)
-                    .<Noise.Grow, Long>read(
-                            NAME, Consistency.local(), replyTo -> new Noise.Grow(0, replyTo), PATIENCE));
+                    .<LargeStateBehavior.Grow, Long>read(
+                            NAME, Consistency.local(), replyTo -> new LargeStateBehavior.Grow(0, replyTo), TIMEOUT));
             assertEquals(blocks, found);
             return null;
         });
     }
 
     private static void change(Operations operations, MembershipChange change) {
-        MembershipOutcome outcome = joined(operations.changeMembers(NAME, change, PATIENCE));
+        MembershipOutcome outcome = joined(operations.changeMembers(NAME, change, TIMEOUT));
         assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
     }
 
     @Test
-    void oneOfSomeMegabytes() throws IOException {
-        goesEverywhere(200);
+    void streamsAStateOfSeveralMegabytes() throws IOException {
+        assertSurvivesRestartTransferAndRestore(200);
     }
 
-    /** More than this process has memory. */
+    /** Larger than the heap of this process. */
     @Tag("long")
     @Test
-    void oneBeyondTwoGibibytes() throws IOException {
-        goesEverywhere((2L << 30) / Noise.BLOCK_BYTES + 100);
+    void streamsAStateLargerThanTwoGibibytes() throws IOException {
+        assertSurvivesRestartTransferAndRestore((2L << 30) / LargeStateBehavior.BLOCK_BYTES + 100);
     }
 
-    private void goesEverywhere(long blocks) throws IOException {
+    private void assertSurvivesRestartTransferAndRestore(long blocks) throws IOException {
         Path backup = folder.resolve("backup");
         try (LoopbackCluster cluster =
                 new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b").withJoining("b")) {
             ActorSystem<Void> first = start(cluster, "a");
             Operations operations = Raft.get(first).operations();
             assertEquals(blocks - 1, grow(first, blocks - 1));
-            SnapshotOutcome refused = joined(operations.takeSnapshot(NAME, cluster.contact("a"), PATIENCE));
+            SnapshotOutcome refused = joined(operations.takeSnapshot(NAME, cluster.contact("a"), TIMEOUT));
             assertTrue(refused.trouble().orElse("").contains("max-message-bytes"), refused::toString);
 
             change(operations, MembershipChange.NONE.agreeingOn(2));
             assertEquals(blocks, grow(first, 1));
-            SnapshotOutcome taken = joined(operations.takeSnapshot(NAME, cluster.contact("a"), PATIENCE));
+            SnapshotOutcome taken = joined(operations.takeSnapshot(NAME, cluster.contact("a"), TIMEOUT));
             assertEquals(SnapshotOutcome.Result.TAKEN, taken.result(), taken::toString);
             cluster.stop("a");
 
@@ -122,14 +125,16 @@ class LargeStateTest {
             ActorSystem<Void> second = start(cluster, "b");
             change(operations, MembershipChange.NONE.adding(new NodeId("b"), Member.at(cluster.contact("b"))));
             awaitOwnState(second, blocks + 1);
-            ReplicaStatus ofFirst = joined(operations.status(NAME, cluster.contact("a"), PATIENCE));
-            ReplicaStatus ofSecond = joined(operations.status(NAME, cluster.contact("b"), PATIENCE));
-            assertTrue(ofSecond.group().log().snapshotBytes() > blocks * Noise.BLOCK_BYTES, ofSecond::toString);
+            ReplicaStatus ofFirst = joined(operations.status(NAME, cluster.contact("a"), TIMEOUT));
+            ReplicaStatus ofSecond = joined(operations.status(NAME, cluster.contact("b"), TIMEOUT));
+            assertTrue(
+                    ofSecond.group().log().snapshotBytes() > blocks * LargeStateBehavior.BLOCK_BYTES,
+                    ofSecond::toString);
             assertEquals(
                     ofFirst.group().log().snapshotBytes(),
                     ofSecond.group().log().snapshotBytes());
 
-            joined(operations.backups().make(new Wanted(List.of(), backup, Optional.empty(), PATIENCE)));
+            joined(operations.backups().make(new Wanted(List.of(), backup, Optional.empty(), TIMEOUT)));
         }
 
         try (LoopbackCluster next = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "x")) {

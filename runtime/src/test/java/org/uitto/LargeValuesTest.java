@@ -35,11 +35,13 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicationException;
 
-/** Commands, events, replies and states of 8 MiB, where a message carries 240 KiB at most, while small commands go on. */
+/**
+ * Tests commands, events, replies and states of 8 MiB with a message size limit of 240 KiB, alongside small commands.
+ */
 @Tag("long")
 @Timeout(240)
 class LargeValuesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final int LARGE = 8 << 20;
 
@@ -52,7 +54,7 @@ class LargeValuesTest {
 
     private static <Command, T> CompletionStage<T> ask(
             ActorSystem<?> system, ActorRef<Command> actor, Function<ActorRef<T>, Command> command) {
-        return AskPattern.ask(actor, command, PATIENCE, system.scheduler());
+        return AskPattern.ask(actor, command, TIMEOUT, system.scheduler());
     }
 
     private static String value(int number) {
@@ -60,8 +62,8 @@ class LargeValuesTest {
     }
 
     private static CompletionStage<Integer> put(ActorSystem<?> system, int number) {
-        ActorRef<Shelf.Command> shelf = Raft.get(system).ref(Shelf.Command.class, "shelf");
-        return ask(system, shelf, replyTo -> new Shelf.Put("key" + number, value(number), replyTo));
+        ActorRef<LargeValueStore.Command> shelf = Raft.get(system).ref(LargeValueStore.Command.class, "shelf");
+        return ask(system, shelf, replyTo -> new LargeValueStore.Put("key" + number, value(number), replyTo));
     }
 
     private static String refusal(CompletionStage<?> refused) {
@@ -74,11 +76,11 @@ class LargeValuesTest {
         ActorSystem<Void> system = cluster.startNode(node, """
                 uitto.journal { directory = "%s", segment-size = 16 MiB, reserve = 1 MiB }
                 """.formatted(folder.resolve(node)));
-        Raft.get(system).start(ReplicatedActor.of("shelf", Shelf::new));
+        Raft.get(system).start(ReplicatedActor.of("shelf", LargeValueStore::new));
         Raft.get(system).start(ReplicatedActor.of("count", Counter::new));
     }
 
-    /** One small command after the other, until it is to end. */
+    /** Sends small commands one at a time until {@code isOver} is set. */
     private static CompletionStage<Integer> count(ActorSystem<?> system, AtomicBoolean isOver, AtomicInteger counted) {
         ActorRef<Counter.Command> counter = Raft.get(system).ref(Counter.Command.class, "count");
         return LargeValuesTest.<Counter.Command, Long>ask(system, counter, replyTo -> new Counter.Increment(1, replyTo))
@@ -91,22 +93,21 @@ class LargeValuesTest {
     }
 
     @Test
-    void theyAreWrittenCaughtUpWithAndReadWhileSmallCommandsGoOn() throws Exception {
+    void replicatesAndReadsLargeValuesAlongsideSmallCommands() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(
-                ConfigFactory.parseString(LoopbackCluster.UNHURRIED + Shelf.REGISTRATIONS),
+                ConfigFactory.parseString(LoopbackCluster.UNHURRIED + LargeValueStore.REGISTRATIONS),
                 NODES.toArray(String[]::new))) {
             NODES.forEach(node -> startNode(cluster, node));
             ActorSystem<Void> client = cluster.startClient("client");
-            ActorRef<Shelf.Command> shelf = Raft.get(client).ref(Shelf.Command.class, "shelf");
+            ActorRef<LargeValueStore.Command> shelf = Raft.get(client).ref(LargeValueStore.Command.class, "shelf");
             assertTrue(refusal(put(client, 1)).contains("131072 are allowed (uitto.proxy.max-command-bytes)"));
 
-            MembershipOutcome agreed = joined(Raft.get(client)
-                    .operations()
-                    .changeMembers("shelf", MembershipChange.NONE.agreeingOn(2), PATIENCE));
+            MembershipOutcome agreed = joined(
+                    Raft.get(client).operations().changeMembers("shelf", MembershipChange.NONE.agreeingOn(2), TIMEOUT));
             assertEquals(MembershipOutcome.Result.DONE, agreed.result());
             TestProbe<Object> probe = TestProbe.create(client);
-            probe.awaitAssert(PATIENCE, () -> {
-                assertEquals(LARGE, joined(put(client, 1))); // Clients hear of it a moment later.
+            probe.awaitAssert(TIMEOUT, () -> {
+                assertEquals(LARGE, joined(put(client, 1))); // Clients learn of the new version slightly later.
                 return null;
             });
 
@@ -120,28 +121,34 @@ class LargeValuesTest {
             assertEquals(LARGE, joined(put(cluster.system("b"), 5)));
             startNode(cluster, "c");
 
-            probe.awaitAssert(PATIENCE, () -> {
+            probe.awaitAssert(TIMEOUT, () -> {
                 for (int number = 1; number <= 5; number++) {
                     String key = "key" + number;
                     String found = joined(Raft.get(cluster.system("c"))
-                            .<Shelf.Command, String>read(
-                                    "shelf", Consistency.local(), replyTo -> new Shelf.Get(key, replyTo), PATIENCE));
-                    assertTrue(found.equals(value(number)), key + " on the node that was away");
+                            .<LargeValueStore.Command, String>read(
+                                    "shelf",
+                                    Consistency.local(),
+                                    replyTo -> new LargeValueStore.Get(key, replyTo),
+                                    TIMEOUT));
+                    assertTrue(found.equals(value(number)), key + " on the restarted node");
                 }
                 return null;
             });
-            assertTrue(joined(LargeValuesTest.<Shelf.Command, String>ask(
-                            client, shelf, replyTo -> new Shelf.Get("key5", replyTo)))
+            assertTrue(joined(LargeValuesTest.<LargeValueStore.Command, String>ask(
+                            client, shelf, replyTo -> new LargeValueStore.Get("key5", replyTo)))
                     .equals(value(5)));
             assertTrue(joined(Raft.get(client)
-                            .<Shelf.Command, String>read(
-                                    "shelf", Consistency.local(), replyTo -> new Shelf.Get("key1", replyTo), PATIENCE))
+                            .<LargeValueStore.Command, String>read(
+                                    "shelf",
+                                    Consistency.local(),
+                                    replyTo -> new LargeValueStore.Get("key1", replyTo),
+                                    TIMEOUT))
                     .equals(value(1)));
             assertTrue(
-                    joined(LargeValuesTest.<Shelf.Command, String>ask(
-                                    client, shelf, replyTo -> new Shelf.Swap("key1", "", replyTo)))
+                    joined(LargeValuesTest.<LargeValueStore.Command, String>ask(
+                                    client, shelf, replyTo -> new LargeValueStore.Swap("key1", "", replyTo)))
                             .equals(value(1)),
-                    "The reply of a command that changes something");
+                    "the reply to a command that persists an event");
 
             int before = counted.get();
             isOver.set(true);
@@ -151,19 +158,19 @@ class LargeValuesTest {
         }
     }
 
-    private static void checkLimit(ActorSystem<?> client, ActorRef<Shelf.Command> shelf) {
+    private static void checkLimit(ActorSystem<?> client, ActorRef<LargeValueStore.Command> shelf) {
         String tooLarge = "x".repeat(10 << 20);
-        assertTrue(refusal(LargeValuesTest.<Shelf.Command, Integer>ask(
-                        client, shelf, replyTo -> new Shelf.Put("key", tooLarge, replyTo)))
+        assertTrue(refusal(LargeValuesTest.<LargeValueStore.Command, Integer>ask(
+                        client, shelf, replyTo -> new LargeValueStore.Put("key", tooLarge, replyTo)))
                 .contains("9437184 are allowed (uitto.pieces.max-bytes)"));
-        assertTrue(refusal(LargeValuesTest.<Shelf.Command, String>ask(
-                        client, shelf, replyTo -> new Shelf.Swap("key2", value(6), replyTo)))
+        assertTrue(refusal(LargeValuesTest.<LargeValueStore.Command, String>ask(
+                        client, shelf, replyTo -> new LargeValueStore.Swap("key2", value(6), replyTo)))
                 .contains("9437184 are allowed (uitto.pieces.max-bytes)"));
     }
 
     private void checkEventsAndBackup(ActorSystem<?> client) throws Exception {
         List<Integer> lengths = joined(Events.of(client)
-                .currentEvents(Shelf.Stored.class, "shelf", EventOffset.NONE)
+                .currentEvents(LargeValueStore.Stored.class, "shelf", EventOffset.NONE)
                 .map(envelope -> envelope.event().value().length())
                 .runWith(Sink.seq(), client));
         List<Integer> expected = new ArrayList<>(List.of(LARGE, LARGE, LARGE, LARGE, LARGE));
@@ -172,7 +179,7 @@ class LargeValuesTest {
         BackupReport backup = joined(Raft.get(client)
                 .operations()
                 .backups()
-                .make(new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), PATIENCE)));
+                .make(new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT)));
         assertTrue(backup.failed().isEmpty(), backup::toString);
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.LoggerFactory;
 
-/** What a class logs from level INFO on, until this is closed. */
+/** Captures what a class logs at level INFO or above, until closed. */
 final class LoggedLines implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger log;
@@ -36,11 +36,11 @@ final class LoggedLines implements AutoCloseable {
         return List.copyOf(lines);
     }
 
-    void forget() {
+    void clear() {
         lines.clear();
     }
 
-    /** Waits for a line that begins like the regular expression {@code beginning}. */
+    /** Waits for a line whose start matches the regular expression {@code beginning}. */
     void await(String beginning) {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (lines.stream().noneMatch(line -> line.matches(beginning + ".*"))) {

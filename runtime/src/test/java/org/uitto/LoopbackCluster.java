@@ -21,9 +21,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Several actor systems in this process that talk over Artery on loopback, as nodes and clients of one cluster. */
+/** Runs the nodes and clients of one cluster as actor systems in this process, connected by Artery on loopback. */
 public final class LoopbackCluster implements AutoCloseable {
-    /** For tests that need the leader to stay: followers are so patient that no busy machine causes elections. */
+    /**
+     * Settings for tests that need a stable leader: the election timeout is so long that a busy machine causes no
+     * elections.
+     */
     public static final String UNHURRIED = "uitto.raft.election-timeout { min = 3 s, max = 5 s }\n";
 
     private static final int PORTS_OF_A_PROCESS = 1_000;
@@ -44,8 +47,8 @@ public final class LoopbackCluster implements AutoCloseable {
     }
 
     /**
-     * A port that nobody listens at, and that no other cluster of this process had. It is below those that outgoing connections
-     * take, which could occupy it while its node is down, and in a part of its own for each process that Maven runs tests in.
+     * Returns a free port that no other cluster of this process has used. It is below the ephemeral range, where an
+     * outgoing connection could take it while its node is down. Each Maven fork has its own range.
      */
     private static int nextFreePort() {
         while (true) {
@@ -53,7 +56,7 @@ public final class LoopbackCluster implements AutoCloseable {
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException e) {
-                // Taken.
+                // In use.
             }
         }
     }
@@ -62,13 +65,15 @@ public final class LoopbackCluster implements AutoCloseable {
         return "127.0.0.1:" + ports.get(node);
     }
 
-    /** {@code nodes} are none of the first members: they know the first only as contact points. */
+    /** Excludes {@code nodes} from the initial members, which they know only as contact points. */
     public LoopbackCluster withJoining(String... nodes) {
         joining.addAll(List.of(nodes));
         return this;
     }
 
-    /** From its next start on {@code node} is elsewhere. The settings of all others go on saying where it was first. */
+    /**
+     * Gives {@code node} a new port from its next start on. The settings of the other nodes keep its original address.
+     */
     public void move(String node) {
         formerPorts.putIfAbsent(node, Objects.requireNonNull(ports.get(node)));
         ports.put(node, nextFreePort());
@@ -78,7 +83,7 @@ public final class LoopbackCluster implements AutoCloseable {
         return startNode(node, "");
     }
 
-    /** Starts a node with further settings of its {@code own}, over those that all have. */
+    /** Starts a node whose {@code own} settings override the shared ones. */
     public ActorSystem<Void> startNode(String node, String own) {
         return start(
                 node, own + "\nuitto.node = " + node + "\npekko.remote.artery.canonical.port = " + ports.get(node));
@@ -88,7 +93,7 @@ public final class LoopbackCluster implements AutoCloseable {
         return start(name, "pekko.remote.artery.canonical.port = 0");
     }
 
-    /** All settings of a node that is none of those that join. */
+    /** Returns the complete configuration of an initial member. */
     public Config settingsOf(String node, String own) {
         return settings(
                 node, own + "\nuitto.node = " + node + "\npekko.remote.artery.canonical.port = " + ports.get(node));
@@ -121,7 +126,7 @@ public final class LoopbackCluster implements AutoCloseable {
         return system;
     }
 
-    /** The system that was started under this name. */
+    /** Returns the system that was started under this name. */
     public ActorSystem<Void> system(String name) {
         return Objects.requireNonNull(systems.get(name));
     }
@@ -141,11 +146,14 @@ public final class LoopbackCluster implements AutoCloseable {
         ActorSystem<Void> system = systems.remove(name);
         if (system != null) {
             system.terminate();
-            awaitEnd(system);
+            awaitTermination(system);
         }
     }
 
-    /** Ends all at once, and not in good order: there is nobody left to hand leadership over to, and each would wait for that. */
+    /**
+     * Terminates all systems at once, without graceful shutdown: each would otherwise wait for a leadership transfer
+     * that has no target.
+     */
     @Override
     public void close() {
         List<ActorSystem<Void>> ending = List.copyOf(systems.values());
@@ -157,10 +165,10 @@ public final class LoopbackCluster implements AutoCloseable {
                             Optional.of(CoordinatedShutdown.PhaseActorSystemTerminate()));
             system.terminate();
         }
-        ending.forEach(LoopbackCluster::awaitEnd);
+        ending.forEach(LoopbackCluster::awaitTermination);
     }
 
-    private static void awaitEnd(ActorSystem<Void> system) {
+    private static void awaitTermination(ActorSystem<Void> system) {
         system.getWhenTerminated()
                 .toCompletableFuture()
                 .orTimeout(60, TimeUnit.SECONDS)

@@ -20,7 +20,7 @@ abstract class LoopbackGroups {
 
     final LoopbackCluster cluster;
 
-    /** @param settings of each node, over what loopback.conf says */
+    /** @param settings overrides loopback.conf on each node */
     LoopbackGroups(Config settings) throws Exception {
         this.cluster = new LoopbackCluster(settings, NODES.toArray(String[]::new));
     }
@@ -53,7 +53,7 @@ abstract class LoopbackGroups {
         return joined(asked(node, name, replyTo -> new Counter.Increment(1, replyTo)));
     }
 
-    /** How {@code node}'s replica of {@code name} stands. */
+    /** Returns the status of {@code node}'s replica of {@code name}. */
     final ReplicaStatus statusOf(String node, String name) {
         try {
             return joined(raft(node).operations().status(name, cluster.contact(node), PATIENCE));

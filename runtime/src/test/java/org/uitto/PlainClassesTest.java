@@ -37,7 +37,7 @@ import org.uitto.testkit.ReplicatedTestKit;
 
 /** A behavior written as in Pekko's manual: plain classes with public fields, and no state before the first event. */
 class PlainClassesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
 
     private static final Config REGISTRATIONS = ConfigFactory.parseString("""
@@ -109,7 +109,7 @@ class PlainClassesTest {
 
     static final class Tab extends ReplicatedBehavior<Command, Bought, Bill> {
         @Override
-        @SuppressWarnings("NullAway") // As people write it who have no such checker.
+        @SuppressWarnings("NullAway") // As written by users who have no null checker.
         protected Bill emptyState() {
             return null;
         }
@@ -161,7 +161,7 @@ class PlainClassesTest {
     private static <T> T ask(String node, Function<ActorRef<T>, Command> command) throws Exception {
         ActorRef<Command> tab = Raft.get(cluster.system(node)).ref(Command.class, "tab");
         return AskPattern.<Command, T>ask(
-                        tab, command::apply, PATIENCE, cluster.system(node).scheduler())
+                        tab, command::apply, TIMEOUT, cluster.system(node).scheduler())
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
@@ -169,14 +169,14 @@ class PlainClassesTest {
     private static ReplicaStatus statusOf(String node) throws Exception {
         return Raft.get(cluster.system(node))
                 .operations()
-                .status("tab", cluster.contact(node), PATIENCE)
+                .status("tab", cluster.contact(node), TIMEOUT)
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
 
     @Test
-    void worksAsWellAsRecords() throws Exception {
-        TestProbe.create(cluster.system("a")).awaitAssert(PATIENCE, Duration.ofMillis(200), () -> {
+    void plainClassesWorkLikeRecords() throws Exception {
+        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, Duration.ofMillis(200), () -> {
             for (String node : NODES) {
                 try {
                     ReplicaStatus status = statusOf(node);
@@ -192,7 +192,7 @@ class PlainClassesTest {
             assertEquals(Optional.empty(), PlainClassesTest.<Optional<BigDecimal>>ask(node, GetTotal::new));
         }
 
-        for (String node : NODES) { // From the leader's node and from others.
+        for (String node : NODES) { // From the leader's node and from the followers' nodes.
             StatusReply<BigDecimal> total = ask(node, replyTo -> new Buy(new BigDecimal("1.50"), replyTo));
             assertEquals(
                     Optional.of(total.getValue()), PlainClassesTest.<Optional<BigDecimal>>ask(node, GetTotal::new));
@@ -206,14 +206,14 @@ class PlainClassesTest {
             assertInstanceOf(ReplicationException.Rejected.class, refused.getCause());
         }
         Optional<BigDecimal> read = Raft.get(cluster.system("b"))
-                .<Command, Optional<BigDecimal>>read("tab", Consistency.linearizable(), GetTotal::new, PATIENCE)
+                .<Command, Optional<BigDecimal>>read("tab", Consistency.linearizable(), GetTotal::new, TIMEOUT)
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
         assertEquals(Optional.of(new BigDecimal("4.50")), read);
     }
 
     @Test
-    void aSimulatedClusterTakesItsFirstEventToo() {
+    void theTestKitAcceptsANullEmptyState() {
         ReplicatedTestKit.of("tab", Tab::new)
                 .config(REGISTRATIONS)
                 .script(run -> {

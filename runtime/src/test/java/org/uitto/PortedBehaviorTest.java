@@ -223,7 +223,7 @@ class PortedBehaviorTest {
     }
 
     @Test
-    void referencesThatHoldRepliesBackWorkLikeTheirOriginals(@TempDir Path data) throws Exception {
+    void referencesThatDeferRepliesWorkLikeTheOriginals(@TempDir Path data) throws Exception {
         try (LoopbackCluster cluster = cluster(data);
                 LoggedLines log =
                         new LoggedLines(Class.forName("org.uitto.replicated.internal.behavior.HeldReplies"))) {
@@ -272,7 +272,7 @@ class PortedBehaviorTest {
     }
 
     @Test
-    void aRehearsalLeavesItsStatesAloneAndShowsAReplyByTell() {
+    void aRehearsalPreservesStatesAndCapturesAReplyByTell() {
         Rehearsal<Command, Event, Balance> wallet = Rehearsal.of(new Wallet());
 
         Balance after = wallet.handle(wallet.emptyState(), new Pay(List.of(3), Rehearsal.asker()))

@@ -25,7 +25,7 @@ import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
 import org.uitto.role.internal.RoleObserver;
 
-/** What a tap makes of what it observes. */
+/** Tests the events that a tap derives from transitions and messages. */
 class ProtocolTapTest {
     private static final GroupId GROUP = new GroupId("g");
     private static final NodeId A = new NodeId("a");
@@ -33,7 +33,7 @@ class ProtocolTapTest {
 
     private final ProtocolTap tap = new ProtocolTap(changed -> {});
     private final RoleObserver observer = tap.observer(GROUP, A);
-    private final List<ProtocolEvent> told = new ArrayList<>();
+    private final List<ProtocolEvent> events = new ArrayList<>();
 
     private static Follower follower(TermAndVote current) {
         return new Follower(current, 0, Optional.empty());
@@ -48,43 +48,43 @@ class ProtocolTapTest {
     }
 
     @Test
-    void tellsWhoGotTheVoteAndOfWhichTerm() {
-        tap.add(told::add);
+    void reportsTheCandidateAndTermOfAVote() {
+        tap.add(events::add);
 
         vote(3);
 
-        assertEquals(List.of(new VoteGiven(GROUP, A, 3, B)), told);
+        assertEquals(List.of(new VoteGiven(GROUP, A, 3, B)), events);
     }
 
     @Test
-    void tellsNothingToListenersThatHaveEnded() {
-        Runnable end = tap.add(told::add);
+    void doesNotNotifyARemovedListener() {
+        Runnable end = tap.add(events::add);
         end.run();
 
         vote(3);
 
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), events);
     }
 
     @Test
-    void aListenerThatThrowsIsToldNothingMoreAndHarmsNobody() {
-        List<ProtocolEvent> toldToTheBroken = new ArrayList<>();
+    void removesAListenerThatThrowsAndKeepsTheOthers() {
+        List<ProtocolEvent> eventsOfFailingListener = new ArrayList<>();
         tap.add(event -> {
-            toldToTheBroken.add(event);
+            eventsOfFailingListener.add(event);
             throw new IllegalStateException("broken");
         });
-        tap.add(told::add);
+        tap.add(events::add);
 
         vote(3);
         vote(4);
 
-        assertEquals(1, toldToTheBroken.size());
-        assertEquals(2, told.size());
+        assertEquals(1, eventsOfFailingListener.size());
+        assertEquals(2, events.size());
     }
 
     @Test
-    void tellsWhatAMessageProvesAndWhetherItSaysNo() {
-        tap.add(told::add);
+    void reportsTheIndexAndRefusalOfAMessage() {
+        tap.add(events::add);
         PeerMessage matched = new AppendEntriesReply(5, A, new Matched(7));
         PeerMessage conflict = new AppendEntriesReply(5, A, new Conflict(9, new LogPosition(4, 6)));
 
@@ -99,7 +99,7 @@ class ProtocolTapTest {
                         sent("AppendEntriesReply", 6, true),
                         sent("RequestVoteReply", 0, true),
                         sent("Heartbeat", 3, false)),
-                told);
+                events);
     }
 
     private static Message sent(String type, long index, boolean refused) {

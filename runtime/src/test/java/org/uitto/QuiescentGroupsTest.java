@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.role.GroupStatus.Role;
 
-/** Groups that nobody asks anything of, on nodes that talk over loopback. */
+/** Tests idle groups on a loopback cluster. */
 class QuiescentGroupsTest extends LoopbackGroups {
     private static final List<String> NAMES = List.of("one", "two", "three", "four", "five", "six");
 
-    /** A node that ends does not hand over what it leads, and the others notice by its silence alone. */
+    /** A node stops without transferring leadership, so the others detect it only by timeout. */
     private static final Config SETTINGS = ConfigFactory.parseString(LoopbackCluster.UNHURRIED + """
         uitto.log.journal = "pekko.persistence.journal.inmem"
         uitto.raft { quiesce-after = 500 ms, notice-crashes = off }
@@ -48,7 +48,7 @@ class QuiescentGroupsTest extends LoopbackGroups {
         awaitThat(() -> {
             for (String node : nodes) {
                 for (String name : NAMES) {
-                    assertTrue(statusOf(node, name).group().quiescent(), node + " is awake in " + name);
+                    assertTrue(statusOf(node, name).group().quiescent(), node + " is not quiescent in " + name);
                 }
             }
         });
@@ -70,10 +70,10 @@ class QuiescentGroupsTest extends LoopbackGroups {
 
     @Tag("thorough")
     @Test
-    void restWithoutANodeThatIsDownAndWakeWhenItIsBack() throws Exception {
+    void quiesceWhileANodeIsDownAndWakeOnItsReturn() throws Exception {
         startAll();
         cluster.stop("c");
-        assertEquals(2, increment("a", "one")); // There is something that it lacks.
+        assertEquals(2, increment("a", "one")); // Node c misses this entry.
 
         awaitQuiescence(List.of("a", "b"));
 
@@ -86,7 +86,7 @@ class QuiescentGroupsTest extends LoopbackGroups {
 
     @Test
     @Tag("thorough")
-    void electAnotherLeaderWhenTheNodeOfTheirsIsGone() throws Exception {
+    void electANewLeaderWhenTheLeadersNodeStops() throws Exception {
         startAll();
         awaitQuiescence(NODES);
         Set<String> led = NAMES.stream()

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When a node says that it is ready. */
+/** Tests when a node reports that it is ready. */
 @Timeout(120)
 class ReadinessTest {
     private static final Config IN_MEMORY =
@@ -38,7 +38,7 @@ class ReadinessTest {
     }
 
     @Test
-    void aNodeIsReadyWhenEachOfItsReplicasTakesPart() {
+    void aNodeIsReadyOnceAllItsReplicasParticipate() {
         try (LoopbackCluster cluster = new LoopbackCluster(IN_MEMORY, "a", "b", "c")) {
             ActorSystem<Void> a = cluster.startNode("a");
             assertEquals(List.of("No replicated actor runs on this node yet."), of(a).obstacles());

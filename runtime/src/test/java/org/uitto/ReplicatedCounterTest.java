@@ -21,9 +21,9 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 
-/** Replicated actors over Artery, with all floors in place; what several processes and a disk add is tested elsewhere. */
+/** Tests replicated actors through all layers, over Artery. Multiple processes and real disks are tested elsewhere. */
 class ReplicatedCounterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Config IN_MEMORY =
             ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\"");
@@ -41,7 +41,7 @@ class ReplicatedCounterTest {
     }
 
     @Test
-    void countsOnThreeNodesAndFromOutside() throws Exception {
+    void countsOnThreeNodesAndFromAClient() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(IN_MEMORY, "a", "b", "c")) {
             ActorSystem<Void> a = cluster.startNode("a");
             ActorSystem<Void> b = cluster.startNode("b");
@@ -65,7 +65,7 @@ class ReplicatedCounterTest {
     }
 
     @Test
-    void isReadAtEveryLevelOnEveryNodeAndFromOutside() throws Exception {
+    void readsAtEveryConsistencyLevelFromNodesAndClients() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(IN_MEMORY, "a", "b", "c")) {
             List<ActorSystem<Void>> systems = new ArrayList<>();
             for (String node : List.of("a", "b", "c")) {
@@ -79,12 +79,13 @@ class ReplicatedCounterTest {
 
             for (long value = 1; value <= 50; value++) {
                 ask(client, counter, replyTo -> new Counter.Increment(1, replyTo));
-                ReadToken token = joined(Raft.get(client).token("counter", PATIENCE));
+                ReadToken token = joined(Raft.get(client).token("counter", TIMEOUT));
                 for (ActorSystem<Void> system : systems) {
                     assertEquals(value, read(system, Consistency.linearizable()));
                     assertEquals(value, read(system, Consistency.after(ReadToken.parse(token.toString()))));
                     assertEquals(value, read(system, Consistency.boundedStale(Duration.ZERO)));
-                    assertEquals(value, read(system, Consistency.local())); // What it has read it has.
+                    assertEquals(
+                            value, read(system, Consistency.local())); // The replica has applied what it just served.
                 }
             }
             ExecutionException failure = assertThrows(
@@ -94,13 +95,13 @@ class ReplicatedCounterTest {
                                     "counter",
                                     Consistency.local(),
                                     replyTo -> new Counter.Increment(1, replyTo),
-                                    PATIENCE)));
+                                    TIMEOUT)));
             assertInstanceOf(ReplicationException.Rejected.class, failure.getCause());
         }
     }
 
     private static Long read(ActorSystem<?> system, Consistency consistency) throws Exception {
-        return joined(Raft.get(system).read("counter", consistency, Counter.GetValue::new, PATIENCE));
+        return joined(Raft.get(system).read("counter", consistency, Counter.GetValue::new, TIMEOUT));
     }
 
     private static <T> T joined(CompletionStage<T> stage) throws Exception {
@@ -108,7 +109,7 @@ class ReplicatedCounterTest {
     }
 
     @Test
-    void tellsWhyACommandWasRejected() throws Exception {
+    void reportsWhyACommandWasRejected() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(IN_MEMORY, "a")) {
             ActorSystem<Void> a = cluster.startNode("a");
             Raft.get(a).start(ReplicatedActor.of("counter", Counter::new));

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.uitto.role.GroupStatus.Role;
 
 /**
- * A node that is started again, and is spoken to before its replicas are there. Artery tells senders to abbreviate the actors
- * that they often send to, once a minute by default. An actor that did not exist when it was first sent to is abbreviated like any
- * other, and from then on whatever is sent to it is lost.
+ * Tests a restarted node that receives messages before its replicas have started. Artery advertises a compression table
+ * for frequently addressed actors, once a minute by default. The table also includes an actor that did not exist when
+ * it was first addressed, and all later messages to that actor are lost.
  */
 class RestartedNodeTest extends LoopbackGroups {
     private static final int MESSAGES = 30;
@@ -30,8 +30,8 @@ class RestartedNodeTest extends LoopbackGroups {
 
     @Test
     @Tag("thorough")
-    @DisplayName("K1 what is sent to a node before its replica has started does not make the replica deaf")
-    void hearsThoughItWasSpokenToBeforeItWasThere() throws Exception {
+    @DisplayName("K1 messages sent to a node before its replica has started do not make the replica unreachable")
+    void aReplicaAddressedBeforeItsStartStaysReachable() throws Exception {
         startCounter("one");
         assertEquals(1, increment("a", "one"));
         String follower = NODES.stream()

@@ -14,11 +14,11 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.role.internal.RaftSetup;
 
-/** A group with first members of its own has moved to another node of the cluster. */
+/** Tests a group with its own initial members that has moved to another node of the cluster. */
 @Tag("thorough")
 @Timeout(180)
 class SecondBootstrapOnLoopbackTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SETTINGS = "uitto.log.journal = \"pekko.persistence.journal.inmem\"";
 
     @Test
@@ -35,7 +35,7 @@ class SecondBootstrapOnLoopbackTest {
                     MembershipChange.NONE.replacing(new NodeId("a"), new NodeId("b"), Member.at(cluster.contact("b")));
             MembershipOutcome moved = Raft.get(b)
                     .operations()
-                    .changeMembers("one", move, PATIENCE)
+                    .changeMembers("one", move, TIMEOUT)
                     .toCompletableFuture()
                     .join();
             assertEquals(MembershipOutcome.Result.DONE, moved.result(), moved::toString);

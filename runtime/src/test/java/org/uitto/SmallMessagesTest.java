@@ -25,10 +25,10 @@ import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.replicated.ReplicaStatus;
 
-/** A cluster whose frames and messages are as small as they can be, while much more than one of them gathers. */
+/** Tests a cluster with minimal frame and message size limits, under a backlog that far exceeds one message. */
 @Timeout(180)
 class SmallMessagesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final int COMMANDS = 20_000;
 
@@ -40,7 +40,7 @@ class SmallMessagesTest {
     }
 
     @Test
-    void allGoesOnUnderLoad() throws Exception {
+    void commandsEventsAndBackupsWorkUnderLoad() throws Exception {
         try (LoopbackCluster cluster =
                 new LoopbackCluster(ConfigFactory.parseString("""
                         pekko.remote.artery.advanced.maximum-frame-size = 32 KiB
@@ -62,7 +62,7 @@ class SmallMessagesTest {
             List<CompletionStage<Long>> replies = new ArrayList<>();
             for (int i = 0; i < COMMANDS; i++) {
                 replies.add(AskPattern.<Counter.Command, Long>ask(
-                        counter, replyTo -> new Counter.Increment(1, replyTo), PATIENCE, client.scheduler()));
+                        counter, replyTo -> new Counter.Increment(1, replyTo), TIMEOUT, client.scheduler()));
             }
             for (CompletionStage<Long> reply : replies) {
                 joined(reply);
@@ -70,7 +70,7 @@ class SmallMessagesTest {
 
             for (String node : NODES) {
                 ReplicaStatus status =
-                        joined(Raft.get(client).operations().status("count", cluster.contact(node), PATIENCE));
+                        joined(Raft.get(client).operations().status("count", cluster.contact(node), TIMEOUT));
                 assertEquals(Optional.empty(), status.group().trouble());
             }
             List<Long> read = joined(Events.of(client)
@@ -81,7 +81,7 @@ class SmallMessagesTest {
             BackupReport backup = joined(Raft.get(client)
                     .operations()
                     .backups()
-                    .make(new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), PATIENCE)));
+                    .make(new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT)));
             assertTrue(backup.failed().isEmpty(), backup::toString);
         }
     }

@@ -29,12 +29,12 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.role.GroupStatus.Role;
 
-/** A replica whose state comes to differ from the others', over Artery and on disks. */
+/** Tests a replica whose state diverges from the others', with Artery and real disks. */
 class StateComparisonTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
 
-    /** By how much each event counts for more on a node. */
+    /** The error that each event adds to the count, per node. */
     private final Map<String, Long> errors = new ConcurrentHashMap<>();
 
     @TempDir
@@ -42,12 +42,13 @@ class StateComparisonTest {
 
     private LoopbackCluster cluster;
 
-    /** A counter that may count wrong. */
-    private static final class Erring extends ReplicatedBehavior<Counter.Command, Counter.Incremented, Counter.State> {
+    /** A counter that can be made to miscount. */
+    private static final class FaultyCounter
+            extends ReplicatedBehavior<Counter.Command, Counter.Incremented, Counter.State> {
         private final Function<String, Long> errors;
         private final String node;
 
-        Erring(Function<String, Long> errors, String node) {
+        FaultyCounter(Function<String, Long> errors, String node) {
             this.errors = errors;
             this.node = node;
         }
@@ -98,8 +99,8 @@ class StateComparisonTest {
     }
 
     private void startNode(String node) {
-        Function<String, Long> error = erring -> errors.getOrDefault(erring, 0L);
-        Raft.get(cluster.startNode(node)).start(ReplicatedActor.of("count", () -> new Erring(error, node)));
+        Function<String, Long> error = faulty -> errors.getOrDefault(faulty, 0L);
+        Raft.get(cluster.startNode(node)).start(ReplicatedActor.of("count", () -> new FaultyCounter(error, node)));
     }
 
     @AfterEach
@@ -111,7 +112,7 @@ class StateComparisonTest {
         ActorSystem<Void> system = cluster.system("a");
         ActorRef<Counter.Command> count = Raft.get(system).ref(Counter.Command.class, "count");
         return AskPattern.<Counter.Command, Long>ask(
-                        count, replyTo -> new Counter.Increment(1, replyTo), PATIENCE, system.scheduler())
+                        count, replyTo -> new Counter.Increment(1, replyTo), TIMEOUT, system.scheduler())
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
@@ -119,7 +120,7 @@ class StateComparisonTest {
     private ReplicaStatus statusOf(String node) throws Exception {
         return Raft.get(cluster.system(node))
                 .operations()
-                .status("count", cluster.contact(node), PATIENCE)
+                .status("count", cluster.contact(node), TIMEOUT)
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
@@ -133,7 +134,7 @@ class StateComparisonTest {
                     return;
                 }
             }
-            throw new AssertionError("nobody leads");
+            throw new AssertionError("no leader");
         });
         return leaders.get(0);
     }
@@ -143,7 +144,7 @@ class StateComparisonTest {
     }
 
     private void eventually(Check check) {
-        TestProbe.create(cluster.system("a")).awaitAssert(PATIENCE, Duration.ofMillis(200), () -> {
+        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, Duration.ofMillis(200), () -> {
             try {
                 check.run();
             } catch (Exception e) {
@@ -165,38 +166,38 @@ class StateComparisonTest {
 
     private long readAt(String node) throws Exception {
         return Raft.get(cluster.system(node))
-                .<Counter.Command, Long>read("count", Consistency.local(), Counter.GetValue::new, PATIENCE)
+                .<Counter.Command, Long>read("count", Consistency.local(), Counter.GetValue::new, TIMEOUT)
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
 
     @Test
     @Tag("thorough")
-    void aFollowerThatDiffersGetsTheStateOfTheMajorityAndKeepsIt() throws Exception {
+    void aDivergedFollowerIsDurablyRepairedFromTheMajority() throws Exception {
         String leader = leader();
-        String erring =
+        String faulty =
                 NODES.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
-        errors.put(erring, 100L);
+        errors.put(faulty, 100L);
         assertEquals(6, increment());
         eventually(() ->
-                assertEquals(statusOf(leader).appliedIndex(), statusOf(erring).appliedIndex()));
+                assertEquals(statusOf(leader).appliedIndex(), statusOf(faulty).appliedIndex()));
         errors.clear();
 
         eventually(this::allHaveTheSameState);
 
-        assertEquals(6, readAt(erring));
+        assertEquals(6, readAt(faulty));
         assertEquals(7, increment());
-        cluster.stop(erring);
-        startNode(erring);
+        cluster.stop(faulty);
+        startNode(faulty);
         eventually(this::allHaveTheSameState);
-        assertEquals(7, readAt(erring));
+        assertEquals(7, readAt(faulty));
     }
 
     @Tag("thorough")
     @Test
-    void aLeaderThatDiffersHandsOverAndIsMended() throws Exception {
-        String erring = leader();
-        errors.put(erring, 100L);
+    void aDivergedLeaderStepsDownAndIsRepaired() throws Exception {
+        String faulty = leader();
+        errors.put(faulty, 100L);
         assertEquals(106, increment());
         errors.clear();
 
@@ -207,8 +208,8 @@ class StateComparisonTest {
     }
 
     @Test
-    void whereAllDifferAllSaySoAndNobodyIsMended() throws Exception {
-        errors.putAll(Map.of("a", 1L, "b", 10L, "c", 100L)); // One may err more than once: it may be behind.
+    void reportsAnErrorAndRepairsNothingIfAllDiverge() throws Exception {
+        errors.putAll(Map.of("a", 1L, "b", 10L, "c", 100L)); // A lagging node may miscount more than once.
         increment();
 
         eventually(() -> {

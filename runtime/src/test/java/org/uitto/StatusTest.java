@@ -32,9 +32,9 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
 
-/** How groups stand, as values, as a stream of changes, and event by event. */
+/** Tests group status: queries, the stream of changes, and protocol events. */
 class StatusTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Config IN_MEMORY =
             ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\"");
     private static final NodeId A = new NodeId("a");
@@ -44,13 +44,13 @@ class StatusTest {
 
     private static LoopbackCluster cluster;
     private static ActorSystem<Void> a;
-    private static Runnable endOfTap;
+    private static Runnable removeTap;
 
     @BeforeAll
     static void start() throws Exception {
         cluster = new LoopbackCluster(IN_MEMORY, "a", "b", "c");
         a = cluster.startNode("a");
-        endOfTap = Raft.get(a).operations().tap(EVENTS_OF_A::add);
+        removeTap = Raft.get(a).operations().tap(EVENTS_OF_A::add);
         List<ActorSystem<Void>> systems = List.of(a, cluster.startNode("b"), cluster.startNode("c"));
         for (ActorSystem<Void> system : systems) {
             Raft.get(system).start(ReplicatedActor.of("one", Counter::new));
@@ -67,20 +67,20 @@ class StatusTest {
     private static long increment() throws Exception {
         ActorRef<Counter.Command> one = Raft.get(a).ref(Counter.Command.class, "one");
         return AskPattern.<Counter.Command, Long>ask(
-                        one, replyTo -> new Counter.Increment(1, replyTo), PATIENCE, a.scheduler())
+                        one, replyTo -> new Counter.Increment(1, replyTo), TIMEOUT, a.scheduler())
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
 
     private static NodeStatus statuses(Raft asker, String node) throws Exception {
         return asker.operations()
-                .statuses(cluster.contact(node), PATIENCE)
+                .statuses(cluster.contact(node), TIMEOUT)
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
 
     private static <T> T awaited(TestProbe<?> waiter, Supplier<T> value, Predicate<T> condition) {
-        return waiter.awaitAssert(PATIENCE, () -> {
+        return waiter.awaitAssert(TIMEOUT, () -> {
             T seen = value.get();
             assertTrue(condition.test(seen), () -> String.valueOf(seen));
             return seen;
@@ -88,15 +88,12 @@ class StatusTest {
     }
 
     @Test
-    void aNodeAnswersForAllItsGroupsInTheOrderOfTheirNames() throws Exception {
+    void reportsAllGroupsOfANodeSortedByName() throws Exception {
         Raft client = Raft.get(cluster.startClient("client"));
 
         NodeStatus remote = statuses(client, "b");
-        NodeStatus local = Raft.get(a)
-                .operations()
-                .statuses(PATIENCE)
-                .toCompletableFuture()
-                .get(90, TimeUnit.SECONDS);
+        NodeStatus local =
+                Raft.get(a).operations().statuses(TIMEOUT).toCompletableFuture().get(90, TimeUnit.SECONDS);
 
         assertEquals(List.of("one", "two"), names(remote));
         assertEquals(List.of("one", "two"), names(local));
@@ -114,7 +111,7 @@ class StatusTest {
     }
 
     @Test
-    void theLeaderTellsHowFarItsPeersAre() {
+    void theLeaderReportsTheProgressOfItsPeers() {
         TestProbe<Object> waiter = TestProbe.create(a);
 
         ReplicaStatus leading = awaited(waiter, StatusTest::leaderOfOne, StatusTest::hasAllCaughtUp);
@@ -128,15 +125,15 @@ class StatusTest {
     }
 
     @Test
-    void leadershipIsHandedOverOnBehalfOfAClient() {
+    void transfersLeadershipAtAClientsRequest() {
         Raft client = Raft.get(cluster.startClient("transferring client"));
         TestProbe<Object> waiter = TestProbe.create(a);
 
         waiter.awaitAssert(
-                PATIENCE,
-                () -> { // On a busy machine the other node may not be quick enough at first.
+                TIMEOUT,
+                () -> { // On a busy machine, the first attempts may time out.
                     TransferOutcome outcome = client.operations()
-                            .transferLeadership("one", Optional.empty(), PATIENCE)
+                            .transferLeadership("one", Optional.empty(), TIMEOUT)
                             .toCompletableFuture()
                             .join();
                     assertEquals(TransferOutcome.Result.TRANSFERRED, outcome.result());
@@ -158,7 +155,7 @@ class StatusTest {
         } catch (Exception e) {
             throw new AssertionError(e);
         }
-        throw new AssertionError("Nobody leads");
+        throw new AssertionError("No leader");
     }
 
     private static boolean hasAllCaughtUp(ReplicaStatus leading) {
@@ -176,51 +173,51 @@ class StatusTest {
     }
 
     @Test
-    void aWatchTellsEachChangeAndNothingTwice() throws Exception {
+    void aWatchReportsEachChangeOnce() throws Exception {
         TestProbe<StatusChange> listener = TestProbe.create(a);
         Raft.get(a).operations().watch(Duration.ofMillis(20), listener.getRef());
-        List<ReplicaStatus> told = new ArrayList<>();
-        ReplicaStatus first = nextOfOne(listener, told);
+        List<ReplicaStatus> received = new ArrayList<>();
+        ReplicaStatus first = nextOfOne(listener, received);
         long before = first.appliedIndex();
 
         increment();
         ReplicaStatus last = first;
         while (last.appliedIndex() <= before) {
-            last = nextOfOne(listener, told);
+            last = nextOfOne(listener, received);
         }
 
-        for (int i = 1; i < told.size(); i++) {
-            assertNotEquals(told.get(i - 1).withoutTimes(), told.get(i).withoutTimes());
+        for (int i = 1; i < received.size(); i++) {
+            assertNotEquals(received.get(i - 1).withoutTimes(), received.get(i).withoutTimes());
         }
     }
 
-    private static ReplicaStatus nextOfOne(TestProbe<StatusChange> listener, List<ReplicaStatus> told) {
-        StatusChange change = listener.receiveMessage(PATIENCE);
+    private static ReplicaStatus nextOfOne(TestProbe<StatusChange> listener, List<ReplicaStatus> received) {
+        StatusChange change = listener.receiveMessage(TIMEOUT);
         while (!change.group().equals(new GroupId("one"))) {
-            change = listener.receiveMessage(PATIENCE);
+            change = listener.receiveMessage(TIMEOUT);
         }
         ReplicaStatus status = ((StatusChange.Changed) change).status();
-        told.add(status);
+        received.add(status);
         return status;
     }
 
     @Test
-    void aTapTellsRolesIndexesAndMessagesUntilItEnds() throws Exception {
+    void aTapReportsRolesIndexesAndMessages() throws Exception {
         TestProbe<Object> waiter = TestProbe.create(a);
         increment();
 
-        assertTold(
+        assertTapped(
                 waiter,
                 event ->
                         event instanceof RoleChanged changed && changed.leader().isPresent());
-        assertTold(waiter, event -> event instanceof LogMoved moved && moved.commitIndex() > 1);
-        assertTold(
+        assertTapped(waiter, event -> event instanceof LogMoved moved && moved.commitIndex() > 1);
+        assertTapped(
                 waiter,
                 event -> event instanceof Message message
                         && message.type().equals("AppendEntries")
                         && message.entryCount() > 0
                         && message.index() > 1);
-        assertTold(
+        assertTapped(
                 waiter,
                 event -> event instanceof Message message
                         && message.type().equals("AppendEntriesReply")
@@ -228,11 +225,11 @@ class StatusTest {
         assertEquals(
                 Set.of("one", "two"),
                 EVENTS_OF_A.stream().map(event -> event.group().value()).collect(Collectors.toSet()));
-        endOfTap.run();
+        removeTap.run();
     }
 
-    private static void assertTold(TestProbe<Object> waiter, Predicate<ProtocolEvent> expected) {
-        waiter.awaitAssert(PATIENCE, () -> {
+    private static void assertTapped(TestProbe<Object> waiter, Predicate<ProtocolEvent> expected) {
+        waiter.awaitAssert(TIMEOUT, () -> {
             assertTrue(EVENTS_OF_A.stream().anyMatch(expected));
             return null;
         });

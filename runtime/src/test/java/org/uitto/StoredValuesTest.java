@@ -35,7 +35,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 
 /** A node refuses values that it could not read back, and serves commands of another serializer. */
 class StoredValuesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Order> KEY = EntityTypeKey.create(Order.class, "Notes");
 
     private static LoopbackCluster cluster;
@@ -97,7 +97,7 @@ class StoredValuesTest {
         }
     }
 
-    /** Puts a {@link Lossy} where the text of the command says. */
+    /** Puts a {@link Lossy} into the event, state or reply, as the command's text specifies. */
     static final class Notes extends ReplicatedBehavior<Order, Noted, Page> {
         @Override
         protected Page emptyState() {
@@ -218,11 +218,11 @@ class StoredValuesTest {
         TestProbe<Object> probe = TestProbe.create(client);
 
         assertEquals("ok", ask("unchecked", "lambda"));
-        String trouble = probe.awaitAssert(PATIENCE, () -> trouble().orElseThrow());
+        String trouble = probe.awaitAssert(TIMEOUT, () -> trouble().orElseThrow());
         assertTrue(trouble.startsWith("No snapshot can be taken") && trouble.contains("attachment of"), trouble);
 
         assertEquals("ok", ask("unchecked", "text"));
-        probe.awaitAssert(PATIENCE, () -> {
+        probe.awaitAssert(TIMEOUT, () -> {
             assertEquals(Optional.empty(), trouble());
             return true;
         });
@@ -231,7 +231,7 @@ class StoredValuesTest {
     private static Optional<String> trouble() {
         return Raft.get(client)
                 .operations()
-                .status("unchecked", cluster.contact("a"), PATIENCE)
+                .status("unchecked", cluster.contact("a"), TIMEOUT)
                 .toCompletableFuture()
                 .join()
                 .group()
@@ -240,7 +240,7 @@ class StoredValuesTest {
 
     private static Object read(String text) {
         return Raft.get(client)
-                .<Order, Object>read("notes", Consistency.linearizable(), replyTo -> new Order(text, replyTo), PATIENCE)
+                .<Order, Object>read("notes", Consistency.linearizable(), replyTo -> new Order(text, replyTo), TIMEOUT)
                 .toCompletableFuture()
                 .join();
     }
@@ -249,11 +249,11 @@ class StoredValuesTest {
         var reply = target.equals(KEY.name())
                 ? ClusterSharding.get(client)
                         .entityRefFor(KEY, "one")
-                        .<Object>ask(replyTo -> new Order(text, replyTo), PATIENCE)
+                        .<Object>ask(replyTo -> new Order(text, replyTo), TIMEOUT)
                 : AskPattern.<Order, Object>ask(
                         Raft.get(client).ref(Order.class, target),
                         replyTo -> new Order(text, replyTo),
-                        PATIENCE,
+                        TIMEOUT,
                         client.scheduler());
         return reply.toCompletableFuture().join();
     }

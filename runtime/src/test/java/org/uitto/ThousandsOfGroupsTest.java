@@ -25,25 +25,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.log.GroupId;
 import org.uitto.role.GroupStatus.Role;
 
-/** Thousands of groups that begin at once, with the timeouts and the journals of real nodes. */
+/** Tests thousands of groups that start at once, with production timeouts and journals. */
 @Tag("long")
 @Timeout(300)
 class ThousandsOfGroupsTest extends LoopbackGroups {
     private static final int COUNT = 2_000;
 
-    /** In a storm a group has a dozen before one lasts. */
-    private static final int MOST_LEADERS = 5;
+    /** In an election storm, a group has a dozen leaders before one is stable. */
+    private static final int MAX_LEADERS = 5;
 
     private static final Duration ALL_LED_WITHIN = Duration.ofSeconds(90);
 
-    /** How often each group was stood for, and won, as the nodes tell it. */
+    /** Counts the elections started and won, from the nodes' role changes. */
     private static final class Elections {
-        private final AtomicInteger begun = new AtomicInteger();
+        private final AtomicInteger started = new AtomicInteger();
         private final Map<GroupId, Integer> won = new ConcurrentHashMap<>();
 
-        void hear(ActorSystem<Void> system) {
+        void subscribeTo(ActorSystem<Void> system) {
             Behavior<RoleChanged> listener = Behaviors.receiveMessage(changed -> {
-                note(changed);
+                record(changed);
                 return Behaviors.same();
             });
             system.eventStream()
@@ -51,9 +51,9 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
                             RoleChanged.class, system.systemActorOf(listener, "elections", Props.empty())));
         }
 
-        private void note(RoleChanged changed) {
+        private void record(RoleChanged changed) {
             if (changed.role() == Role.CANDIDATE) {
-                begun.incrementAndGet();
+                started.incrementAndGet();
             } else if (changed.role() == Role.LEADER) {
                 won.merge(changed.group(), 1, Integer::sum);
             }
@@ -78,9 +78,9 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
     }
 
     @Test
-    void getTheirLeadersWithoutAStormOfElections(TestReporter reporter) throws Exception {
+    void electLeadersWithoutAnElectionStorm(TestReporter reporter) throws Exception {
         Elections elections = new Elections();
-        NODES.forEach(node -> elections.hear(cluster.system(node)));
+        NODES.forEach(node -> elections.subscribeTo(cluster.system(node)));
         long beganAtNanos = System.nanoTime();
         for (int i = 0; i < COUNT; i++) {
             startCounter("group-" + i);
@@ -103,11 +103,11 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
                 "all were started after", startedMillis + " ms",
                 "an answer came after", answeredMillis + " ms, when " + ledAtAnswer + " groups had leaders",
                 "all had leaders after", allLedMillis + " ms",
-                "elections", elections.begun + ", won " + elections.wonCount()));
-        assertTrue(ledAtAnswer < COUNT / 2, "who was asked for something had to wait for " + ledAtAnswer);
-        assertTrue(elections.begun.get() < 2 * COUNT, "elections: " + elections.begun);
+                "elections", elections.started + ", won " + elections.wonCount()));
+        assertTrue(ledAtAnswer < COUNT / 2, "the requested group had to wait for " + ledAtAnswer + " others");
+        assertTrue(elections.started.get() < 2 * COUNT, "elections: " + elections.started);
         assertTrue(
-                elections.won.values().stream().allMatch(leaders -> leaders <= MOST_LEADERS),
+                elections.won.values().stream().allMatch(leaders -> leaders <= MAX_LEADERS),
                 () -> "leaders of each: " + elections.won);
     }
 

@@ -24,10 +24,10 @@ import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 
-/** Strangers who hold connections to a node's port and say nothing, or nothing whole. */
+/** Tests connections to a node's port that send nothing, or only an incomplete message. */
 @Timeout(300)
 class InboundLimitsTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private static LoopbackCluster cluster(String limits) {
         return new LoopbackCluster(
@@ -40,7 +40,7 @@ class InboundLimitsTest {
         String contact = cluster.contact("a");
         int port = Integer.parseInt(contact.substring(contact.indexOf(':') + 1));
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.getOutputStream().write(words.getBytes(StandardCharsets.ISO_8859_1));
         return socket;
     }
@@ -65,23 +65,23 @@ class InboundLimitsTest {
     }
 
     @Test
-    void whoSaysNothingWholeIsSentAwayAndWhoHasSpokenStays() throws Exception {
+    void closesOnlyConnectionsWithoutACompleteFirstMessage() throws Exception {
         try (LoopbackCluster cluster = cluster("first-message-within = 3 s")) {
             Raft.get(cluster.startNode("a")).start(ReplicatedActor.of("counter", Counter::new));
             ActorSystem<Void> client = cluster.startClient("client");
             assertEquals(5, add(client, 5));
 
-            List<Socket> strangers = new ArrayList<>();
+            List<Socket> stalled = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
-                strangers.add(connect(cluster, ""));
+                stalled.add(connect(cluster, ""));
             }
-            strangers.add(connect(cluster, "AKK"));
-            strangers.add(connect(cluster, "AKKA\1"));
-            strangers.add(connect(cluster, "GET / HTTP/1.1\r\n\r\n"));
-            strangers.add(connect(cluster, "AKKA\1\u0010\0\0\0half"));
-            strangers.add(connect(cluster, "AKKA\1\u00ff\u00ff\u00ff\u007fmuch is to come"));
-            for (Socket stranger : strangers) {
-                assertIsClosed(stranger);
+            stalled.add(connect(cluster, "AKK"));
+            stalled.add(connect(cluster, "AKKA\1"));
+            stalled.add(connect(cluster, "GET / HTTP/1.1\r\n\r\n"));
+            stalled.add(connect(cluster, "AKKA\1\u0010\0\0\0half"));
+            stalled.add(connect(cluster, "AKKA\1\u00ff\u00ff\u00ff\u007fmuch is to come"));
+            for (Socket socket : stalled) {
+                assertIsClosed(socket);
             }
 
             assertEquals(7, add(client, 2));
@@ -89,7 +89,7 @@ class InboundLimitsTest {
     }
 
     @Test
-    void noMoreConnectionsThanAllowedStayOpen() throws Exception {
+    void limitsTheNumberOfOpenConnections() throws Exception {
         try (LoopbackCluster cluster = cluster("first-message-within = 10 m, max-connections = 3")) {
             cluster.startNode("a");
             List<Socket> first = List.of(connect(cluster, ""), connect(cluster, ""), connect(cluster, ""));
@@ -107,7 +107,7 @@ class InboundLimitsTest {
             first.get(0).close();
             Socket next = connect(cluster, "");
             next.setSoTimeout(300);
-            while (!staysOpen(next)) { // Until the node knows of the end.
+            while (!staysOpen(next)) { // Until the node notices the closed connection.
                 next = connect(cluster, "");
                 next.setSoTimeout(300);
             }

@@ -31,7 +31,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.SnapshotInfo;
 
-/** Files with backups: what is in them, for ever, and what is refused. */
+/** Tests the stable format of backup files, and the rejection of invalid ones. */
 class BackupFileTest {
     private static final Configuration MEMBERS = Configuration.of(Set.of(new NodeId("a")));
     private static final LogPosition STATE_AT = new LogPosition(1, 4);
@@ -51,19 +51,19 @@ class BackupFileTest {
         }
     }
 
-    private Path write(String name, LogPosition after, boolean isWhole, Optional<BackupLabel.Before> before)
+    private Path write(String name, LogPosition after, boolean isFull, Optional<BackupLabel.Before> before)
             throws IOException {
         Path file = folder.resolve(name);
         BackupLabel label = new BackupLabel(name.hashCode(), "test", Instant.ofEpochMilli(1000), before);
         try (BackupWriter writer = BackupWriter.create(file, label)) {
             writer.record(
                     BackupFormat.GROUP, new GroupLabel(new GroupId("one"), new NodeId("a"), after, MEMBERS).toBytes());
-            if (isWhole) {
+            if (isFull) {
                 writer.record(
                         BackupFormat.SNAPSHOT, BackupLayout.ofSnapshot(SnapshotInfo.of(STATE_AT, MEMBERS, STATE)));
             }
             writer.record(BackupFormat.ENTRIES, BackupLayout.ofBatches(List.of(LATER)));
-            if (isWhole) {
+            if (isFull) {
                 writer.record(BackupFormat.CHUNK, STATE);
             }
             writer.endGroup(LATER.last());
@@ -72,7 +72,7 @@ class BackupFileTest {
         return file;
     }
 
-    private Path whole(String name) throws IOException {
+    private Path fullBackup(String name) throws IOException {
         return write(name, LogPosition.ZERO, true, Optional.empty());
     }
 
@@ -82,7 +82,7 @@ class BackupFileTest {
     }
 
     @Test
-    void standsAsItWasFirstWritten() throws IOException {
+    void matchesTheGoldenBytes() throws IOException {
         assertEquals(
                 "556974746f42616b000000010100000020ffffffffb611f50900000000000003e8000474657374000000000000000000002a72e29602"
                         + "0000002800036f6e650001610000000000000000000000000000000002000101610100000000000000000000515fb559"
@@ -91,24 +91,24 @@ class BackupFileTest {
                         + "05000000057374617465096db364"
                         + "060000001000000000000000020000000000000005781d5a7b"
                         + "070000000400000001bf8ea47c",
-                HexFormat.of().formatHex(Files.readAllBytes(whole("golden"))));
+                HexFormat.of().formatHex(Files.readAllBytes(fullBackup("golden"))));
     }
 
     @Test
-    void saysWhatIsInIt() throws IOException {
-        BackupSummary summary = BackupSummary.of(whole("backup"));
+    void summarizesItsContents() throws IOException {
+        BackupSummary summary = BackupSummary.of(fullBackup("backup"));
 
         assertEquals("test", summary.label().cluster());
         assertEquals(
                 List.of(new GroupBackup(
                         "one", "a", Set.of("a"), Optional.empty(), LATER.last(), STATE.length, 1, LATER.lengthBytes())),
                 summary.groups());
-        assertFalse(Files.exists(folder.resolve("backup.part")), "it has its name only once it is whole");
+        assertFalse(Files.exists(folder.resolve("backup.part")), "the temporary file is renamed once it is complete");
     }
 
     @Test
-    void noByteCanBeOtherThanItWas() throws IOException {
-        byte[] bytes = Files.readAllBytes(whole("whole"));
+    void detectsCorruptionOfAnyByte() throws IOException {
+        byte[] bytes = Files.readAllBytes(fullBackup("whole"));
         Path damaged = folder.resolve("damaged");
         for (int at = 0; at < bytes.length; at++) {
             byte[] changed = bytes.clone();
@@ -119,24 +119,24 @@ class BackupFileTest {
     }
 
     @Test
-    void aPartOfItIsNone() throws IOException {
-        byte[] bytes = Files.readAllBytes(whole("whole"));
+    void rejectsATruncatedFileAndTrailingBytes() throws IOException {
+        byte[] bytes = Files.readAllBytes(fullBackup("whole"));
         Path cut = folder.resolve("cut");
         for (int length = BackupFormat.HEADER_BYTES; length < bytes.length; length++) {
             Files.write(cut, Arrays.copyOf(bytes, length));
             assertTrue(refusal(cut).contains("is truncated"), "at " + length);
         }
         Files.write(cut, Arrays.copyOf(bytes, bytes.length + 1));
-        assertTrue(refusal(cut).contains("unexpected data after the end"), "more than all");
+        assertTrue(refusal(cut).contains("unexpected data after the end"), "trailing bytes");
     }
 
     @Test
-    void foreignAndNewerFilesAreRefusedInWords() throws IOException {
+    void rejectsForeignNewerAndMissingFiles() throws IOException {
         Path file = folder.resolve("file");
         Files.writeString(file, "a letter to somebody");
         assertTrue(refusal(file).contains("is not a Uitto backup"));
 
-        byte[] newer = Files.readAllBytes(whole("whole"));
+        byte[] newer = Files.readAllBytes(fullBackup("whole"));
         newer[BackupFormat.HEADER_BYTES - 1] = 2;
         Files.write(file, newer);
         assertTrue(refusal(file).contains("has format version 2"));
@@ -145,17 +145,17 @@ class BackupFileTest {
     }
 
     @Test
-    void neverTakesThePlaceOfAnother() throws IOException {
-        byte[] first = Files.readAllBytes(whole("backup"));
+    void neverOverwritesAnExistingBackup() throws IOException {
+        byte[] first = Files.readAllBytes(fullBackup("backup"));
 
-        assertThrows(UnusableBackupException.class, () -> whole("backup"));
+        assertThrows(UnusableBackupException.class, () -> fullBackup("backup"));
 
         assertEquals(first.length, Files.size(folder.resolve("backup")));
     }
 
     @Test
-    void whatGoesOnFromAnotherNeedsThatVeryOne() throws IOException {
-        Path first = whole("first");
+    void anIncrementalBackupRequiresItsExactBase() throws IOException {
+        Path first = fullBackup("first");
         Optional<BackupLabel.Before> before = Optional.of(
                 new BackupLabel.Before(BackupSummary.of(first).label().id(), "first"));
         EntryBatch next = new EntryBatch(new LogPosition(2, 6), Payloads.single(EntryKind.EVENTS, new byte[] {8}));
@@ -184,7 +184,7 @@ class BackupFileTest {
         Files.setPosixFilePermissions(leftOver, PosixFilePermissions.fromString("rw-rw-rw-"));
 
         for (String name : List.of("first", "second")) {
-            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(whole(name))));
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(fullBackup(name))));
         }
     }
 
@@ -193,7 +193,7 @@ class BackupFileTest {
         Path other = Files.writeString(folder.resolve("other"), "unrelated");
         Files.createSymbolicLink(folder.resolve("backup.part"), other);
 
-        assertThrows(IOException.class, () -> whole("backup"));
+        assertThrows(IOException.class, () -> fullBackup("backup"));
 
         assertEquals("unrelated", Files.readString(other));
     }
@@ -207,7 +207,7 @@ class BackupFileTest {
             String inode = ":" + Files.getAttribute(folder.resolve("backup.part"), "unix:ino") + " ";
             Assumptions.assumeTrue(Files.readString(Path.of("/proc/locks")).contains(inode), "locks are not listed");
 
-            assertThrows(UnusableBackupException.class, () -> whole("backup"));
+            assertThrows(UnusableBackupException.class, () -> fullBackup("backup"));
             writer.finish();
 
             assertTrue(Files.readString(Path.of("/proc/locks")).contains(inode));

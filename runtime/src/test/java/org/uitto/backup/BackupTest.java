@@ -31,10 +31,10 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.role.GroupStatus;
 
-/** A cluster goes on as another one, with other nodes. */
+/** Tests restoring a cluster's backup into a new cluster with different nodes. */
 @Timeout(180)
 class BackupTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SETTINGS = """
             uitto.log.snapshot-store = "uitto.snapshot-store"
             uitto.snapshot.retained-log-bytes = 1 B
@@ -64,15 +64,15 @@ class BackupTest {
     private static long ask(ActorSystem<?> system, String name, Function<ActorRef<Long>, Counter.Command> command)
             throws Exception {
         return joined(AskPattern.<Counter.Command, Long>ask(
-                Raft.get(system).ref(Counter.Command.class, name), command::apply, PATIENCE, system.scheduler()));
+                Raft.get(system).ref(Counter.Command.class, name), command::apply, TIMEOUT, system.scheduler()));
     }
 
     private static BackupReport backup(ActorSystem<?> system, Path file, Optional<Path> since) throws Exception {
-        return joined(Raft.get(system).operations().backups().make(new Wanted(List.of(), file, since, PATIENCE)));
+        return joined(Raft.get(system).operations().backups().make(new Wanted(List.of(), file, since, TIMEOUT)));
     }
 
     @Test
-    void allThatWasAcknowledgedGoesOnInAnotherCluster() throws Exception {
+    void restoresAllAcknowledgedWritesIntoAnotherCluster() throws Exception {
         Path first = folder.resolve("first");
         Path second = folder.resolve("second");
         Path third = folder.resolve("third");
@@ -82,14 +82,14 @@ class BackupTest {
             ask(client, "one", replyTo -> new Counter.Increment(5, replyTo));
             for (String node : List.of("a")) {
                 SnapshotOutcome taken =
-                        joined(Raft.get(client).operations().takeSnapshot("one", old.contact(node), PATIENCE));
+                        joined(Raft.get(client).operations().takeSnapshot("one", old.contact(node), TIMEOUT));
                 assertEquals(SnapshotOutcome.Result.TAKEN, taken.result(), taken::toString);
             }
             assertEquals(
                     MembershipOutcome.Result.DONE,
                     joined(Raft.get(client)
                                     .operations()
-                                    .changeMembers("one", MembershipChange.NONE.agreeingOn(2), PATIENCE))
+                                    .changeMembers("one", MembershipChange.NONE.agreeingOn(2), TIMEOUT))
                             .result());
             ask(client, "one", replyTo -> new Counter.Increment(7, replyTo));
             ask(client, "two", replyTo -> new Counter.Increment(1, replyTo));
@@ -101,12 +101,12 @@ class BackupTest {
             assertTrue(later.contents().groups().stream()
                     .allMatch(group -> group.after().isPresent()));
 
-            for (int i = 0; i < 4; i++) { // The last that are committed a follower hears of later.
+            for (int i = 0; i < 4; i++) { // A follower learns of the latest commits only later.
                 ask(client, "one", replyTo -> new Counter.Increment(25, replyTo));
             }
             for (String node : List.of("a")) {
                 SnapshotOutcome taken =
-                        joined(Raft.get(client).operations().takeSnapshot("one", old.contact(node), PATIENCE));
+                        joined(Raft.get(client).operations().takeSnapshot("one", old.contact(node), TIMEOUT));
                 assertEquals(SnapshotOutcome.Result.TAKEN, taken.result(), taken::toString);
             }
             ask(client, "one", replyTo -> new Counter.Increment(200, replyTo));
@@ -118,12 +118,12 @@ class BackupTest {
             assertThrows(
                     UnusableBackupException.class,
                     () -> Restore.to(next.settingsOf("y", dataOf("y")), BackupChain.endingWith(third)),
-                    "only one node can begin");
+                    "only one node may be restored");
             Restore.to(next.settingsOf("x", dataOf("x")), BackupChain.endingWith(third));
             assertThrows(
                     UnusableBackupException.class,
                     () -> Restore.to(next.settingsOf("x", dataOf("x")), BackupChain.endingWith(second)),
-                    "there are data");
+                    "the node already has data");
             for (String node : List.of("x", "y")) {
                 start(next, node);
             }
@@ -133,25 +133,27 @@ class BackupTest {
             assertEquals(1, ask(client, "two", Counter.GetValue::new));
             assertEquals(3, ask(client, "two", replyTo -> new Counter.Increment(2, replyTo)));
             awaitVoters(client, next, 2);
-            GroupStatus status = joined(Raft.get(client).operations().status("one", next.contact("x"), PATIENCE))
+            GroupStatus status = joined(Raft.get(client).operations().status("one", next.contact("x"), TIMEOUT))
                     .group();
             assertTrue(
                     status.term() > 1_000_000 && status.lastLog().index() > 10_000,
-                    "no term and no index comes again that clients of the former cluster know");
+                    "no term or index known to clients of the former cluster is reused");
             assertEquals(
-                    2, status.configuration().version(), "what the group had agreed on holds for what it has written");
+                    2,
+                    status.configuration().version(),
+                    "the agreed protocol version still applies to the restored data");
             assertEquals(343, ask(client, "one", replyTo -> new Counter.Increment(1, replyTo)));
         }
     }
 
     @Test
-    void aClusterThatIsJustStartingIsWaitedFor() throws Exception {
+    void waitsForAClusterThatIsStillStarting() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a")) {
             ActorSystem<Void> client = cluster.startClient("client");
             Wanted wanted = new Wanted(List.of(), folder.resolve("early"), Optional.empty(), Duration.ofSeconds(1));
             CompletableFuture<BackupReport> early =
                     Raft.get(client).operations().backups().make(wanted).toCompletableFuture();
-            assertThrows(TimeoutException.class, () -> early.get(2, TimeUnit.SECONDS), "nobody is there yet");
+            assertThrows(TimeoutException.class, () -> early.get(2, TimeUnit.SECONDS), "no node is running yet");
 
             start(cluster, "a");
 
@@ -160,15 +162,15 @@ class BackupTest {
     }
 
     private static void awaitVoters(ActorSystem<?> client, LoopbackCluster cluster, int count) throws Exception {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         for (String name : List.of("one", "two")) {
-            while (joined(Raft.get(client).operations().status(name, cluster.contact("y"), PATIENCE))
+            while (joined(Raft.get(client).operations().status(name, cluster.contact("y"), TIMEOUT))
                             .group()
                             .configuration()
                             .voters()
                             .size()
                     != count) {
-                assertTrue(System.nanoTime() < untilNanos, "all nodes come to decide");
+                assertTrue(System.nanoTime() < untilNanos, "all nodes become voters");
             }
         }
     }

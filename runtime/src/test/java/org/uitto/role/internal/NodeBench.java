@@ -17,7 +17,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.SteppedTime;
+import org.uitto.ManualScheduler;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.Hello;
 import org.uitto.core.PeerMessage.HelloReply;
@@ -65,7 +65,7 @@ final class NodeBench implements AutoCloseable {
 
     final Script journal;
     final ActorTestKit kit;
-    final SteppedTime time;
+    final ManualScheduler time;
     final TestProbe<Sent> peers;
     final TestProbe<Sent> greetings;
     final TestProbe<RaftNotice> stateMachine;
@@ -89,9 +89,9 @@ final class NodeBench implements AutoCloseable {
                 .withValue("scripted.script", ConfigValueFactory.fromAnyRef(name))
                 .withFallback(ConfigFactory.parseString(LogStore.JOURNAL_SETTING + " = scripted\n"
                         + SnapshotStorage.STORE_SETTING + " = pekko.persistence.no-snapshot-store"))
-                .withFallback(SteppedTime.config())
+                .withFallback(ManualScheduler.config())
                 .withFallback(ConfigFactory.load()));
-        this.time = SteppedTime.of(kit.system());
+        this.time = ManualScheduler.of(kit.system());
         this.peers = kit.createTestProbe();
         this.greetings = kit.createTestProbe();
         this.stateMachine = kit.createTestProbe();
@@ -230,7 +230,7 @@ final class NodeBench implements AutoCloseable {
         while (left.compareTo(Duration.ZERO) > 0) {
             Duration step = left.compareTo(STEP) < 0 ? left : STEP;
             nowNanos.addAndGet(step.toNanos());
-            time.pass(step);
+            time.advance(step);
             status();
             left = left.minus(step);
         }

@@ -32,7 +32,7 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
-import org.uitto.SteppedTime;
+import org.uitto.ManualScheduler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -73,8 +73,8 @@ final class ProxyBench implements AutoCloseable {
             Duration.ofSeconds(20));
 
     final ActorTestKit kit = ActorTestKit.create(
-            SteppedTime.config().withFallback(Words.registrations()).withFallback(ConfigFactory.load()));
-    final SteppedTime time = SteppedTime.of(kit.system());
+            ManualScheduler.config().withFallback(Words.registrations()).withFallback(ConfigFactory.load()));
+    final ManualScheduler time = ManualScheduler.of(kit.system());
     final ActorRef<Object> proxy;
     final ActorRef<ProxyInput> inbox;
     final ValueCodec codec = new ValueCodec(kit.system());
@@ -188,7 +188,7 @@ final class ProxyBench implements AutoCloseable {
         for (long seconds = 0; seconds < duration.toSeconds(); seconds++) {
             settled();
             nowNanos.addAndGet(1_000_000_000);
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             settled();
         }
     }

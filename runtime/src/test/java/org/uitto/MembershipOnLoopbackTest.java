@@ -32,9 +32,9 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
 
-/** Who takes part is changed from outside, while the actor goes on. */
-class MembersTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+/** Tests membership changes requested by a client while the actor keeps running. */
+class MembershipOnLoopbackTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Config IN_MEMORY = ConfigFactory.parseString("""
         uitto.log.journal = "pekko.persistence.journal.inmem"
         uitto.proxy { give-up-after = 60 s, ask-around-interval = 100 ms }
@@ -56,13 +56,13 @@ class MembersTest {
         List.of("a", "b", "c").forEach(this::startNode);
         client = cluster.startClient("client");
         assertEquals(1, increment(client));
-        TestProbe.create(client).awaitAssert(PATIENCE, () -> {
-            assertEquals(2, peersThatCount(leader().value())); // One was enough for the increment.
+        TestProbe.create(client).awaitAssert(TIMEOUT, () -> {
+            assertEquals(2, votingPeerCount(leader().value())); // One peer was enough for the increment.
             return null;
         });
     }
 
-    private long peersThatCount(String leader) {
+    private long votingPeerCount(String leader) {
         return status(leader).group().peers().stream()
                 .filter(peer -> peer.matchIndex() > 0 && peer.standing() == PeerStatus.Standing.COUNTS)
                 .count();
@@ -81,7 +81,7 @@ class MembersTest {
         return AskPattern.<Counter.Command, Long>ask(
                         Raft.get(system).ref(Counter.Command.class, "one"),
                         replyTo -> new Counter.Increment(1, replyTo),
-                        PATIENCE,
+                        TIMEOUT,
                         system.scheduler())
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
@@ -103,12 +103,12 @@ class MembersTest {
     private NodeId leader() {
         return TestProbe.create(client)
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> List.of("a", "b", "c").stream()
                                 .filter(node -> role(node) == Role.LEADER)
                                 .map(NodeId::new)
                                 .findFirst()
-                                .orElseThrow(() -> new AssertionError("Nobody leads")));
+                                .orElseThrow(() -> new AssertionError("No leader")));
     }
 
     private Role role(String node) {
@@ -119,7 +119,7 @@ class MembersTest {
         try {
             return Raft.get(client)
                     .operations()
-                    .status("one", cluster.contact(node), PATIENCE)
+                    .status("one", cluster.contact(node), TIMEOUT)
                     .toCompletableFuture()
                     .get(90, TimeUnit.SECONDS);
         } catch (Exception e) {
@@ -131,7 +131,7 @@ class MembersTest {
     void aMemberIsReplacedByANodeThatKnewOnlyContactPoints() throws Exception {
         startNode("d");
 
-        MembershipOutcome outcome = change(MembershipChange.NONE.replacing(C, D, atD()), PATIENCE);
+        MembershipOutcome outcome = change(MembershipChange.NONE.replacing(C, D, atD()), TIMEOUT);
 
         assertEquals(Result.DONE, outcome.result(), outcome.reason());
         assertEquals(Set.of(A, B, D), outcome.configuration().orElseThrow().voters());
@@ -140,16 +140,16 @@ class MembersTest {
         assertEquals(3, increment(cluster.system("d")));
         for (MembershipChange again :
                 List.of(MembershipChange.NONE.adding(D, atD()), MembershipChange.NONE.replacing(C, D, atD()))) {
-            MembershipOutcome asBefore = change(again, PATIENCE);
-            assertEquals(Result.DONE, asBefore.result(), "All is so already. " + asBefore.reason());
+            MembershipOutcome asBefore = change(again, TIMEOUT);
+            assertEquals(Result.DONE, asBefore.result(), "A repeated change is a no-op. " + asBefore.reason());
         }
     }
 
     @Test
-    void aLeaderThatIsRemovedHandsOverAndCanBeSwitchedOff() throws Exception {
+    void aRemovedLeaderStepsDownAndCanBeStopped() throws Exception {
         NodeId leader = leader();
 
-        MembershipOutcome outcome = change(MembershipChange.NONE.removing(leader), PATIENCE);
+        MembershipOutcome outcome = change(MembershipChange.NONE.removing(leader), TIMEOUT);
 
         assertEquals(Result.DONE, outcome.result(), outcome.reason());
         cluster.stop(leader.value());
@@ -157,23 +157,23 @@ class MembersTest {
     }
 
     @Test
-    void whatCantBeIsRefusedWithTheReason() throws Exception {
-        MembershipOutcome nobody = change(MembershipChange.NONE.removing(D), PATIENCE);
+    void refusesAnInvalidChangeWithTheReason() throws Exception {
+        MembershipOutcome nobody = change(MembershipChange.NONE.removing(D), TIMEOUT);
         assertEquals(Result.REFUSED, nobody.result());
         assertTrue(nobody.reason().startsWith("[d] are not members of the group"), nobody.reason());
 
         MembershipOutcome all =
-                change(MembershipChange.NONE.removing(A).removing(B).removing(C), PATIENCE);
+                change(MembershipChange.NONE.removing(A).removing(B).removing(C), TIMEOUT);
         assertEquals(Result.REFUSED, all.result());
     }
 
     @Tag("thorough")
     @Test
-    void aChangeThatWaitsForANodeGoesOnWhenThatIsUpAndCanBeTakenBack() throws Exception {
+    void aChangeWaitingForANodeCanBeCancelledOrCompleted() throws Exception {
         TestProbe.create(client)
                 .awaitAssert(
-                        PATIENCE,
-                        () -> { // A busy leader may not have begun in so short a time.
+                        TIMEOUT,
+                        () -> { // A busy leader may not start the change within so short a timeout.
                             MembershipOutcome waiting =
                                     change(MembershipChange.NONE.adding(D, atD()), Duration.ofSeconds(2));
                             assertEquals(Result.UNDER_WAY, waiting.result());
@@ -183,19 +183,19 @@ class MembersTest {
                             return null;
                         });
 
-        MembershipOutcome takenBack = change(MembershipChange.NONE.removing(D), PATIENCE);
+        MembershipOutcome takenBack = change(MembershipChange.NONE.removing(D), TIMEOUT);
         assertEquals(Result.DONE, takenBack.result(), takenBack.reason());
 
         change(MembershipChange.NONE.adding(D, atD()), Duration.ofSeconds(1));
         startNode("d");
-        MembershipOutcome done = change(MembershipChange.NONE.adding(D, atD()), PATIENCE);
+        MembershipOutcome done = change(MembershipChange.NONE.adding(D, atD()), TIMEOUT);
         assertEquals(Result.DONE, done.result(), done.reason());
         assertEquals(Set.of(A, B, C, D), done.configuration().orElseThrow().voters());
     }
 
     @Test
     @Tag("thorough")
-    void anIdleClientAndANodeThatIsNoMemberFindTheGroupWhenAllThatTheirSettingsNameAreGone() throws Exception {
+    void nonMembersFindTheGroupAfterAllContactPointsAreReplaced() throws Exception {
         List<String> coming = List.of("d", "e", "f");
         coming.forEach(this::startNode);
         ActorSystem<Void> idle = cluster.startClient("idle");
@@ -208,10 +208,10 @@ class MembersTest {
                         .replacing(A, D, atD())
                         .replacing(B, new NodeId("e"), Member.at(cluster.contact("e")))
                         .replacing(C, new NodeId("f"), Member.at(cluster.contact("f"))),
-                PATIENCE);
+                TIMEOUT);
         assertEquals(Result.DONE, outcome.result(), outcome.reason());
         for (ActorSystem<Void> system : List.of(idle, cluster.system("g"))) {
-            TestProbe.create(system).awaitAssert(PATIENCE, () -> {
+            TestProbe.create(system).awaitAssert(TIMEOUT, () -> {
                 List<String> known = Raft.get(system)
                         .proxies()
                         .contactsOf(new GroupId("one"))
@@ -241,7 +241,7 @@ class MembersTest {
 
     @Tag("thorough")
     @Test
-    void nobodyIsThereToAsk() throws Exception {
+    void reportsNotLeaderWhenAllNodesAreDown() throws Exception {
         List.of("a", "b", "c").forEach(cluster::stop);
 
         MembershipOutcome outcome = change(MembershipChange.NONE.removing(C), Duration.ofSeconds(1));
@@ -250,14 +250,14 @@ class MembersTest {
     }
 
     @Test
-    void aNodeOfAnotherNameIsNotTakenIn() throws Exception {
+    void refusesANodeWithADifferentName() throws Exception {
         String atA = cluster.contact("a");
 
-        MembershipOutcome taken = change(MembershipChange.NONE.adding(D, Member.at(atA)), PATIENCE);
+        MembershipOutcome taken = change(MembershipChange.NONE.adding(D, Member.at(atA)), TIMEOUT);
         assertEquals(Result.REFUSED, taken.result(), taken.reason());
         assertTrue(taken.reason().startsWith("The node at " + atA + " is a, not d."), taken.reason());
         startNode("d");
-        MembershipOutcome misnamed = change(MembershipChange.NONE.replacing(C, new NodeId("e"), atD()), PATIENCE);
+        MembershipOutcome misnamed = change(MembershipChange.NONE.replacing(C, new NodeId("e"), atD()), TIMEOUT);
         assertEquals(Result.REFUSED, misnamed.result(), misnamed.reason());
         assertTrue(misnamed.reason().contains(" is d, not e."), misnamed.reason());
 
@@ -269,13 +269,13 @@ class MembersTest {
 
     @Tag("thorough")
     @Test
-    void whereAMemberIsTheMemberKnowsBest() throws Exception {
-        MembershipOutcome moved = change(MembershipChange.NONE.replacing(A, A, atD()), PATIENCE);
+    void aMemberCorrectsItsOwnAddress() throws Exception {
+        MembershipOutcome moved = change(MembershipChange.NONE.replacing(A, A, atD()), TIMEOUT);
 
         assertEquals(Result.DONE, moved.result(), moved.reason());
         assertEquals(Set.of(A, B, C), moved.configuration().orElseThrow().voters());
         assertEquals(atD().contact(), moved.configuration().orElseThrow().contactOf(A));
-        TestProbe.create(client).awaitAssert(PATIENCE, () -> {
+        TestProbe.create(client).awaitAssert(TIMEOUT, () -> {
             assertEquals(
                     Optional.of(cluster.contact("a")),
                     status(leader().value()).group().configuration().contactOf(A));
@@ -286,7 +286,7 @@ class MembersTest {
 
     @Tag("thorough")
     @Test
-    void twoThatHaveBothMovedFindEachOtherWithoutTheThird() throws Exception {
+    void twoMovedNodesReconnectWithoutTheThird() throws Exception {
         NodeId third = leader();
         List<String> moving = List.of("a", "b", "c").stream()
                 .filter(node -> !node.equals(third.value()))
@@ -296,12 +296,12 @@ class MembersTest {
             cluster.stop(node);
             cluster.move(node);
             startNode(node);
-            TestProbe.create(client).awaitAssert(PATIENCE, () -> {
+            TestProbe.create(client).awaitAssert(TIMEOUT, () -> {
                 String leader = leader().value();
                 assertEquals(
                         Optional.of(cluster.contact(node)),
                         status(leader).group().configuration().contactOf(new NodeId(node)));
-                assertEquals(2, peersThatCount(leader));
+                assertEquals(2, votingPeerCount(leader));
                 return null;
             });
         }

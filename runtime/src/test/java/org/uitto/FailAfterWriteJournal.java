@@ -11,28 +11,28 @@ import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 import scala.util.Try;
 
-/** A journal in memory that stores what is written to some logs, and then says that it failed. */
-public final class TroubledJournal extends InmemJournal {
+/** An in-memory journal that, for selected groups, stores a write and then reports it as failed. */
+public final class FailAfterWriteJournal extends InmemJournal {
     static final String SETTINGS = """
         troubled-journal {
-          class = "org.uitto.TroubledJournal"
+          class = "org.uitto.FailAfterWriteJournal"
           plugin-dispatcher = "pekko.actor.default-dispatcher"
         }
         uitto.log.journal = "troubled-journal"
         """;
 
-    /** The groups whose logs can't be written. */
-    static final Set<String> TROUBLED = ConcurrentHashMap.newKeySet();
+    /** The groups whose writes fail. */
+    static final Set<String> FAILING_GROUPS = ConcurrentHashMap.newKeySet();
 
-    public TroubledJournal(Config config) {
+    public FailAfterWriteJournal(Config config) {
         super(config);
     }
 
     @Override
     public Future<Seq<Try<BoxedUnit>>> asyncWriteMessages(Seq<AtomicWrite> messages) {
         Future<Seq<Try<BoxedUnit>>> stored = super.asyncWriteMessages(messages);
-        boolean isTroubled = messages.exists(write ->
-                TROUBLED.stream().anyMatch(group -> write.persistenceId().startsWith("uitto/" + group + "/")));
-        return isTroubled ? Futures.failed(new IllegalStateException("the disk is away")) : stored;
+        boolean fails = messages.exists(write ->
+                FAILING_GROUPS.stream().anyMatch(group -> write.persistenceId().startsWith("uitto/" + group + "/")));
+        return fails ? Futures.failed(new IllegalStateException("the disk is away")) : stored;
     }
 }

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What three nodes log when one is away for a while. */
+/** Tests what three nodes log while one of them is temporarily down. */
 @Tag("thorough")
 @Timeout(180)
-class OperatorsLogTest {
-    private static final int ABOUT_TEN = 12;
+class FailoverLogTest {
+    private static final int MAX_LINES = 12;
     private static final String SETTINGS =
             LoopbackCluster.UNHURRIED + "uitto.log.journal = \"pekko.persistence.journal.inmem\"";
 
@@ -33,7 +33,7 @@ class OperatorsLogTest {
     }
 
     @Test
-    void aFailoverIsToldInAboutTenLines() {
+    void logsAFailoverInAboutTenLines() {
         try (LoggedLines lines = new LoggedLines(Raft.class);
                 LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b", "c")) {
             for (String node : List.of("a", "b", "c")) {
@@ -46,8 +46,8 @@ class OperatorsLogTest {
                     .orElseThrow()
                     .substring("Node ".length(), "Node ".length() + 1);
             lines.await("Node [^" + leader + "] follows leader " + leader + " of group one in term \\d+");
-            awaitReady(cluster); // Else those that are left may not be enough to go on.
-            lines.forget();
+            awaitReady(cluster); // Otherwise the remaining nodes may lack a quorum.
+            lines.clear();
 
             cluster.stop(leader);
             lines.await("Node [^" + leader + "] became leader of group one in term \\d+");
@@ -56,7 +56,7 @@ class OperatorsLogTest {
             lines.await("Node [^" + leader + "] regained contact with " + leader);
             lines.await("Node " + leader + " follows leader \\w of group one in term \\d+");
 
-            assertTrue(lines.all().size() <= ABOUT_TEN, lines.all()::toString);
+            assertTrue(lines.all().size() <= MAX_LINES, lines.all()::toString);
         }
     }
 }

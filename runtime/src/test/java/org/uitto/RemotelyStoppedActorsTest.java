@@ -28,16 +28,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.concurrent.Promise$;
 
-/** Whoever reaches the port of a node can end its actors, but not silence it: what it needs starts again, or the node ends. */
+/**
+ * Anyone who can reach a node's remoting port can stop its actors. The node must not be left unresponsive: a critical
+ * actor is restarted, or the node terminates.
+ */
 @Timeout(120)
-class EndedFromOutsideTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+class RemotelyStoppedActorsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private final LoopbackCluster cluster;
     private final ActorSystem<?> node;
     private final ActorRef<Counter.Command> counter;
 
-    EndedFromOutsideTest() throws Exception {
+    RemotelyStoppedActorsTest() throws Exception {
         cluster = new LoopbackCluster(
                 ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\""), "a");
         node = cluster.startNode("a");
@@ -55,20 +58,20 @@ class EndedFromOutsideTest {
     }
 
     private static long value(ActorSystem<?> system, ActorRef<Counter.Command> counter) throws Exception {
-        return AskPattern.<Counter.Command, Long>ask(counter, Counter.GetValue::new, PATIENCE, system.scheduler())
+        return AskPattern.<Counter.Command, Long>ask(counter, Counter.GetValue::new, TIMEOUT, system.scheduler())
                 .toCompletableFuture()
                 .get();
     }
 
-    /** As if it had come from another system: nothing tells where a message is from. */
-    private static void end(ActorSystem<?> system, String path) {
+    /** Equivalent to a message from another system, because a message does not reveal its origin. */
+    private static void sendPoisonPill(ActorSystem<?> system, String path) {
         Adapter.toClassic(system)
                 .actorSelection(path)
                 .tell(PoisonPill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
     }
 
-    private void end(String path) {
-        end(node, path);
+    private void sendPoisonPill(String path) {
+        sendPoisonPill(node, path);
     }
 
     @Tag("thorough")
@@ -92,16 +95,19 @@ class EndedFromOutsideTest {
                 "/system/Materializers/*",
                 "/system/IO-TCP",
             })
-    void theNodeEndsWithoutAnActorThatItNeeds(String path) throws Exception {
-        end(path);
+    void terminatesTheNodeWhenACriticalActorStops(String path) throws Exception {
+        sendPoisonPill(path);
 
-        node.getWhenTerminated().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        node.getWhenTerminated().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Remoting may start one when what runs its streams has just been ended, and wait for it when the node ends. */
+    /**
+     * Remoting may start a stream just after its materializer was stopped, and then wait for that stream during
+     * shutdown.
+     */
     @Tag("thorough")
     @Test
-    void theNodeEndsWhenRemotingWaitsForAStreamThatNeverDoes() throws Exception {
+    void terminatesTheNodeEvenIfARemotingStreamHangs() throws Exception {
         ExtendedActorSystem all = (ExtendedActorSystem) Adapter.toClassic(node);
         ArteryTransport transport = (ArteryTransport) ((RemoteActorRefProvider) all.provider()).transport();
         transport.updateStreamMatValues(
@@ -109,16 +115,16 @@ class EndedFromOutsideTest {
                 new ArteryTransport.InboundStreamMatValues<>(
                         NotUsed.getInstance(), Promise$.MODULE$.<Done>apply().future()));
 
-        end("/system/uitto-hub");
+        sendPoisonPill("/system/uitto-hub");
 
-        node.getWhenTerminated().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        node.getWhenTerminated().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Empty for a moment, while there is none. */
+    /** Briefly empty during a restart. */
     private Optional<org.apache.pekko.actor.ActorRef> replica() throws Exception {
         return Adapter.toClassic(node)
                 .actorSelection("/system/uitto-group-counter~*")
-                .resolveOne(PATIENCE)
+                .resolveOne(TIMEOUT)
                 .handle((found, failure) -> Optional.ofNullable(found))
                 .toCompletableFuture()
                 .get();
@@ -127,37 +133,37 @@ class EndedFromOutsideTest {
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"", "/raft", "/raft/log-1", "/raft/snapshots"})
-    void aReplicaStartsAgain(String part) throws Exception {
+    void restartsAStoppedReplica(String part) throws Exception {
         Optional<org.apache.pekko.actor.ActorRef> first = replica();
 
-        end("/system/uitto-group-counter~*" + part);
+        sendPoisonPill("/system/uitto-group-counter~*" + part);
 
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         for (var present = first; present.isEmpty() || present.equals(first); present = replica()) {
-            assertFalse(System.nanoTime() - deadlineNanos > 0, "the first replica is still there");
+            assertFalse(System.nanoTime() - deadlineNanos > 0, "the first replica is still running");
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
         }
         assertEquals(0, value(node, counter));
     }
 
     @Test
-    void aClientGoesOnWithAnotherProxy() throws Exception {
+    void aClientReplacesAStoppedProxy() throws Exception {
         ActorSystem<?> client = cluster.startClient("client");
         ActorRef<Counter.Command> first = Raft.get(client).ref(Counter.Command.class, "counter");
         assertEquals(0, value(client, first));
 
-        end(client, "/system/uitto-proxy-counter~v3");
+        sendPoisonPill(client, "/system/uitto-proxy-counter~v3");
 
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (first.equals(Raft.get(client).ref(Counter.Command.class, "counter"))) {
-            assertFalse(System.nanoTime() - deadlineNanos > 0, "the first proxy is still given out");
+            assertFalse(System.nanoTime() - deadlineNanos > 0, "the first proxy is still returned");
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
         }
         assertEquals(0, value(client, Raft.get(client).ref(Counter.Command.class, "counter")));
     }
 
     @Test
-    void aReplicaThatIsStoppedStaysSo() throws Exception {
+    void doesNotRestartADeliberatelyStoppedReplica() throws Exception {
         Raft.get(node).stop("counter").toCompletableFuture().get();
 
         assertEquals(List.of(), Raft.get(node).groups());

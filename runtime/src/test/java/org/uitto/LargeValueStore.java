@@ -7,28 +7,29 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** Keeps values of any size. */
-public final class Shelf extends ReplicatedBehavior<Shelf.Command, Shelf.Stored, Shelf.State> {
-    /** Their ids. */
+/** A key-value store for values of any size. */
+public final class LargeValueStore
+        extends ReplicatedBehavior<LargeValueStore.Command, LargeValueStore.Stored, LargeValueStore.State> {
+    /** Kryo registrations. */
     static final String REGISTRATIONS = """
             uitto.kryo.registrations {
-              "org.uitto.Shelf$Put" = 1010
-              "org.uitto.Shelf$Swap" = 1011
-              "org.uitto.Shelf$Get" = 1012
-              "org.uitto.Shelf$Stored" = 1013
-              "org.uitto.Shelf$State" = 1014
+              "org.uitto.LargeValueStore$Put" = 1010
+              "org.uitto.LargeValueStore$Swap" = 1011
+              "org.uitto.LargeValueStore$Get" = 1012
+              "org.uitto.LargeValueStore$Stored" = 1013
+              "org.uitto.LargeValueStore$State" = 1014
             }
             """;
 
     public sealed interface Command extends KryoSerializable {}
 
-    /** Replies how long the value is. */
+    /** Replies with the length of the value. */
     public record Put(String key, String value, ActorRef<Integer> replyTo) implements Command {}
 
-    /** Replies the value that was there before. */
+    /** Replies with the previous value. */
     public record Swap(String key, String value, ActorRef<String> replyTo) implements Command {}
 
-    /** Replies the value. */
+    /** Replies with the value. */
     public record Get(String key, ActorRef<String> replyTo) implements Command {}
 
     public record Stored(String key, String value) implements KryoSerializable {}

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.ReplicationException;
 
-/** A client that reaches nobody is told what was found where it looked. */
-class UnreachedTest {
+/** A client that cannot reach a group reports what it found at each contact point. */
+class UnreachableGroupTest {
     private static final String JOURNAL = "uitto.log.journal = \"pekko.persistence.journal.inmem\"";
 
     private final LoopbackCluster cluster;
 
-    UnreachedTest() throws Exception {
+    UnreachableGroupTest() throws Exception {
         cluster = new LoopbackCluster(ConfigFactory.parseString(JOURNAL), "a", "nobody").withJoining("nobody");
     }
 
@@ -41,32 +41,33 @@ class UnreachedTest {
 
     @Tag("thorough")
     @Test
-    void theNodeItselfSaysWhatItIsCalled() throws Exception {
+    void reportsTheActualAddressOfAMisaddressedNode() throws Exception {
         String port = cluster.contact("a").replaceFirst(".*:", "");
 
-        String itsName = "the actor system there is pekko://loopback@127.0.0.1:" + port;
+        String actualAddress = "the actor system there is pekko://loopback@127.0.0.1:" + port;
 
-        assertTold(itsName, "counter", "uitto.contact-points = [\"localhost:" + port + "\"]");
-        assertTold(
-                itsName,
+        assertFailureContains(actualAddress, "counter", "uitto.contact-points = [\"localhost:" + port + "\"]");
+        assertFailureContains(
+                actualAddress,
                 "counter",
                 "uitto { system-name = other, contact-points = [\"" + cluster.contact("a") + "\"] }");
     }
 
     @Tag("thorough")
     @Test
-    void otherwiseItIsSaidHowFarOneGot() throws Exception {
+    void reportsARefusedConnectionOrAMissingReplica() throws Exception {
         String nobody = cluster.contact("nobody");
 
-        assertTold(nobody + ": connection refused", "counter", "uitto.contact-points = [\"" + nobody + "\"]");
-        assertTold(
+        assertFailureContains(
+                nobody + ": connection refused", "counter", "uitto.contact-points = [\"" + nobody + "\"]");
+        assertFailureContains(
                 "it runs no replica of basket, only of [counter]",
                 "basket",
                 "uitto.contact-points = [\"" + cluster.contact("a") + "\"]");
     }
 
     @Test
-    void whatCannotReachAnyoneIsRefusedAtTheStart() {
+    void rejectsUnusableRemotingSettingsAtStartup() {
         assertRefused("pekko.actor.provider", "pekko.actor.provider = local\nuitto.contact-points = [\"127.0.0.1:1\"]");
         assertRefused("pekko.remote.artery.untrusted-mode", """
                 pekko.remote.artery { untrusted-mode = on, canonical.port = 7351 }
@@ -96,13 +97,16 @@ class UnreachedTest {
                         .withFallback(ConfigFactory.load()));
     }
 
-    /** A client that gives up is told {@code words}; on a busy machine one that gives up so soon may know less. */
-    private static void assertTold(String words, String name, String settings) throws Exception {
-        String told = "";
-        for (int seconds = 8; seconds <= 32 && !told.contains(words); seconds *= 2) {
-            told = failure(name, settings + "\nuitto.proxy.give-up-after = " + seconds + " s");
+    /**
+     * Asserts that the client's timeout error contains {@code words}. Retries with longer timeouts, because on a busy
+     * machine the diagnosis may not be ready in time.
+     */
+    private static void assertFailureContains(String words, String name, String settings) throws Exception {
+        String message = "";
+        for (int seconds = 8; seconds <= 32 && !message.contains(words); seconds *= 2) {
+            message = failure(name, settings + "\nuitto.proxy.give-up-after = " + seconds + " s");
         }
-        assertTrue(told.contains(words), told);
+        assertTrue(message.contains(words), message);
     }
 
     private static String failure(String name, String settings) throws Exception {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.access.Connections;
 import org.uitto.settings.Finding;
 
-/** Who is let in is said, and TLS that somebody has set up is never off without a word. No port is opened here. */
-class AccessReviewTest {
+/** Unauthenticated access causes a warning, and configured TLS is never disabled silently. These tests open no port. */
+class SecurityConfigCheckTest {
     private static final Path CONFIG = Path.of("../config").toAbsolutePath().normalize();
     private static final String CLOSED = "pekko.remote.deployment.enable-allow-list = on\n";
     private static final String LOOPBACK = "pekko.remote.artery.canonical.hostname = \"127.0.0.1\"\n";
@@ -42,7 +42,7 @@ class AccessReviewTest {
 
     @ParameterizedTest
     @CsvSource({"10.1.2.3, 10.1.2.3", "0.0.0.0, every address of this machine", "::, every address of this machine"})
-    void plainTcpOnTheNetworkIsSaidWithTheLineThatMendsIt(String host, String named) {
+    void warnsOfPlainTcpOnTheNetworkAndGivesTheFix(String host, String named) {
         Finding finding = findings(CLOSED + "pekko.remote.artery.canonical.hostname = \"" + host + "\"")
                 .get(0);
 
@@ -56,7 +56,7 @@ class AccessReviewTest {
     }
 
     @Test
-    void whereTheSocketIsBoundCounts() {
+    void checksTheBindAddress() {
         String bind = "pekko.remote.artery.bind.hostname = ";
 
         assertEquals(List.of("pekko.remote.artery.bind.hostname"), paths(CLOSED + LOOPBACK + bind + "\"0.0.0.0\""));
@@ -72,7 +72,7 @@ class AccessReviewTest {
                 "pekko.remote.artery.ssl.config-ssl-engine.key-store = \"tls/a.p12\"",
                 "pekko.remote.artery { transport = aeron-udp, ssl.config-ssl-engine.trust-store = \"tls/trust.p12\" }"
             })
-    void tlsThatWasUndoneIsRefused(String settings) {
+    void rejectsTlsSettingsOverriddenByAnotherTransport(String settings) {
         Finding finding = findings(CLOSED + LOOPBACK + settings.replace(TLS_FIRST, TLS + PLAIN))
                 .get(0);
 
@@ -84,26 +84,26 @@ class AccessReviewTest {
     private static final String TLS_FIRST = "tls.conf, and plain TCP behind it";
 
     @Test
-    void tlsIsEnoughOnTheNetwork() {
+    void tlsOnTheNetworkNeedsNoWarning() {
         assertEquals(List.of(), paths(CLOSED + "pekko.remote.artery.canonical.hostname = \"10.1.2.3\"\n" + TLS));
     }
 
     @Test
-    void tlsThatAsksForNoCertificateIsSaid() {
+    void warnsOfTlsWithoutMutualAuthentication() {
         String asks = "pekko.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
 
         assertEquals(List.of(asks), paths(CLOSED + LOOPBACK + TLS + asks + " = off"));
     }
 
     @Test
-    void actorsThatOthersMayHaveRunHereAreSaid() {
+    void warnsOfUnrestrictedRemoteDeployment() {
         assertEquals(List.of("pekko.remote.deployment.enable-allow-list"), paths(LOOPBACK));
         assertEquals(List.of(), paths(LOOPBACK + "pekko.remote.deployment.enable-whitelist = on"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"node-a.conf", "node-b.conf", "node-c.conf", "node-d.conf", "client.conf"})
-    void theFilesThatAreShippedAllowNoActorsOfOthers(String file) {
+    void theShippedFilesForbidRemoteDeployment(String file) {
         Config settings =
                 ConfigFactory.load(ConfigFactory.parseFile(CONFIG.resolve(file).toFile()));
 
@@ -113,7 +113,7 @@ class AccessReviewTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cluster.conf", "client.conf"})
-    void theOrderOfTheFilesThatAreShippedDoesNotMatter(String other) {
+    void theIncludeOrderOfTheShippedFilesDoesNotMatter(String other) {
         Config settings = ConfigFactory.load(ConfigFactory.parseString(
                 TLS + "include required(file(\"" + CONFIG.resolve(other) + "\"))\n" + LOOPBACK));
 

@@ -18,17 +18,17 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Time for the timers of an actor system that passes only when a test says so, and then at once. Whoever lets it pass has made sure before
- * that the actors have handled what they were sent.
+ * A scheduler whose time advances only when the test advances it. The caller must first ensure that the actors have
+ * processed their messages.
  */
-public final class SteppedTime extends AbstractScheduler {
+public final class ManualScheduler extends AbstractScheduler {
     private final Queue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::atNanos).thenComparingLong(Timer::number));
     private long nowNanos;
     private long created;
 
-    /** Made by the actor system. */
-    public SteppedTime(Config config, LoggingAdapter log, ThreadFactory threads) {}
+    /** Called by the actor system. */
+    public ManualScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {}
 
     private record Timer(
             long atNanos,
@@ -49,17 +49,17 @@ public final class SteppedTime extends AbstractScheduler {
         }
     }
 
-    /** The settings of a system whose time this is. */
+    /** Returns the settings that install this scheduler. */
     public static Config config() {
-        return ConfigFactory.parseString("pekko.scheduler.implementation = " + SteppedTime.class.getName());
+        return ConfigFactory.parseString("pekko.scheduler.implementation = " + ManualScheduler.class.getName());
     }
 
-    public static SteppedTime of(ActorSystem<?> system) {
-        return (SteppedTime) Adapter.toClassic(system).scheduler();
+    public static ManualScheduler of(ActorSystem<?> system) {
+        return (ManualScheduler) Adapter.toClassic(system).scheduler();
     }
 
-    /** Has each timer that ends until then do its work, in their order. */
-    public void pass(Duration duration) {
+    /** Advances the time, and fires the timers that become due, in order. */
+    public void advance(Duration duration) {
         long untilNanos = now() + duration.toNanos();
         for (Timer timer = next(untilNanos); timer != null; timer = next(untilNanos)) {
             timer.executor().execute(timer.task());
@@ -70,7 +70,7 @@ public final class SteppedTime extends AbstractScheduler {
         return nowNanos;
     }
 
-    /** The next timer that ends until then; null, and it is then, if there is none. */
+    /** Returns the next timer due by {@code untilNanos}. If there is none, advances to that time and returns null. */
     private synchronized @Nullable Timer next(long untilNanos) {
         timers.removeIf(Timer::isCancelled);
         Timer next = timers.peek();

@@ -9,8 +9,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a client is told of settings with which nothing would work. */
-class StartCheckTest {
+/** Tests the errors that a client reports for unusable settings. */
+class StartupCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     uitto.raft.dispatcher = nobody                    | there is no dispatcher "nobody"
@@ -20,7 +20,7 @@ class StartCheckTest {
                     uitto.remoting.first-message-within = 0 s         | must be longer than nothing
                     uitto.metrics.interval = 0 s                      | must be longer than nothing
                     """)
-    void refusesWhatCanNotWork(String setting, String reason) {
+    void rejectsUnusableSettings(String setting, String reason) {
         ActorSystem<Void> system = ActorSystem.create(
                 Behaviors.empty(),
                 "mistaken",
@@ -33,11 +33,11 @@ class StartCheckTest {
                         .withFallback(ConfigFactory.load())
                         .resolve());
         try {
-            String said = String.valueOf(
+            String message = String.valueOf(
                     assertThrows(InvalidSettings.class, () -> Raft.get(system)).getMessage());
 
-            assertTrue(said.startsWith(setting.replaceAll(" .*", "")), said);
-            assertTrue(said.contains("1): ") && said.contains(reason), said);
+            assertTrue(message.startsWith(setting.replaceAll(" .*", "")), message);
+            assertTrue(message.contains("1): ") && message.contains(reason), message);
         } finally {
             system.terminate();
         }

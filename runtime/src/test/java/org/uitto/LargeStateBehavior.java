@@ -16,18 +16,22 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** A state that is small in memory, and as large in a snapshot as it is told. Each of its bytes is checked when it is read. */
-public final class Noise extends ReplicatedBehavior<Noise.Grow, Noise.Grown, Noise.State> {
-    /** The size of a block. */
+/**
+ * A behavior whose state is small in memory but serializes to any requested size. Every byte is verified on
+ * deserialization.
+ */
+public final class LargeStateBehavior
+        extends ReplicatedBehavior<LargeStateBehavior.Grow, LargeStateBehavior.Grown, LargeStateBehavior.State> {
+
     static final int BLOCK_BYTES = 60_000;
 
-    /** Their ids. */
+    /** Kryo registrations. */
     static final String REGISTRATIONS = """
-            uitto.kryo.registrars.noise = "org.uitto.Noise$Registrar"
-            uitto.kryo.registrations { "org.uitto.Noise$Grow" = 1020, "org.uitto.Noise$Grown" = 1021 }
+            uitto.kryo.registrars.noise = "org.uitto.LargeStateBehavior$Registrar"
+            uitto.kryo.registrations { "org.uitto.LargeStateBehavior$Grow" = 1020, "org.uitto.LargeStateBehavior$Grown" = 1021 }
             """;
 
-    /** Replies how many blocks there are then; only asks that, with none. */
+    /** Replies with the new block count. With zero blocks, it is a read-only query. */
     public record Grow(long blocks, ActorRef<Long> replyTo) implements KryoSerializable {}
 
     public record Grown(long blocks) implements KryoSerializable {}
@@ -51,16 +55,16 @@ public final class Noise extends ReplicatedBehavior<Noise.Grow, Noise.Grown, Noi
         return (state, grown) -> new State(state.blocks() + grown.blocks());
     }
 
-    /** Gives the state its layout. */
+    /** Registers the serializer of the state. */
     public static final class Registrar implements KryoRegistrar {
         @Override
         public void register(KryoRegistrations registrations) {
-            registrations.register(State.class, 1022, new Layout());
+            registrations.register(State.class, 1022, new StateSerializer());
         }
     }
 
-    /** Blocks that differ in their first bytes, which are their number. */
-    private static final class Layout extends ImmutableSerializer<State> {
+    /** Writes blocks that are identical except for the block number in their first bytes. */
+    private static final class StateSerializer extends ImmutableSerializer<State> {
         private static byte[] block() {
             byte[] bytes = new byte[BLOCK_BYTES];
             new SplittableRandom(1).nextBytes(bytes);
@@ -89,7 +93,7 @@ public final class Noise extends ReplicatedBehavior<Noise.Grow, Noise.Grown, Noi
             for (long number = 0; number < blocks; number++) {
                 input.readBytes(found);
                 if (!Arrays.equals(numbered(block, number), found)) {
-                    throw new KryoException("Block " + number + " is not as it was written.");
+                    throw new KryoException("Block " + number + " is corrupt.");
                 }
             }
             return new State(blocks);

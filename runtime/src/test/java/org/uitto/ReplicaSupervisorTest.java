@@ -11,16 +11,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.role.GroupStatus.Role;
 
-/** A journal that fails for a while costs only the groups that wrote, and these come back by themselves. */
-class StartingOverTest extends LoopbackGroups {
-    StartingOverTest() throws Exception {
+/** A temporary journal failure affects only the groups that wrote to it, and they recover automatically. */
+class ReplicaSupervisorTest extends LoopbackGroups {
+    ReplicaSupervisorTest() throws Exception {
         super(ConfigFactory.parseString(
-                TroubledJournal.SETTINGS + "uitto.proxy.give-up-after = 120 s\n" + LoopbackCluster.UNHURRIED));
+                FailAfterWriteJournal.SETTINGS + "uitto.proxy.give-up-after = 120 s\n" + LoopbackCluster.UNHURRIED));
     }
 
     @AfterEach
-    void endTrouble() {
-        TroubledJournal.TROUBLED.clear();
+    void clearFailures() {
+        FailAfterWriteJournal.FAILING_GROUPS.clear();
     }
 
     private boolean hasHalted(String node, String name) {
@@ -29,7 +29,7 @@ class StartingOverTest extends LoopbackGroups {
 
     @Test
     @Tag("thorough")
-    void whoeverWroteStartsOverAndTheOthersNoticeNothing() throws Exception {
+    void restartsOnlyTheGroupWhoseWriteFailed() throws Exception {
         startCounter("writing");
         startCounter("other");
         assertEquals(1, increment("a", "writing"));
@@ -37,16 +37,16 @@ class StartingOverTest extends LoopbackGroups {
         long otherTerm = statusOf("a", "other").group().term();
         TestProbe<Object> waiter = TestProbe.create(cluster.system("a"));
 
-        TroubledJournal.TROUBLED.add("writing");
-        CompletionStage<Long> underWay = asked("a", "writing", replyTo -> new Counter.Increment(1, replyTo));
+        FailAfterWriteJournal.FAILING_GROUPS.add("writing");
+        CompletionStage<Long> inFlight = asked("a", "writing", replyTo -> new Counter.Increment(1, replyTo));
         waiter.awaitAssert(PATIENCE, () -> {
             assertTrue(NODES.stream().anyMatch(node -> hasHalted(node, "writing")));
             return null;
         });
         assertEquals(2, increment("b", "other"));
-        TroubledJournal.TROUBLED.clear();
+        FailAfterWriteJournal.FAILING_GROUPS.clear();
 
-        assertEquals(2, joined(underWay));
+        assertEquals(2, joined(inFlight));
         assertEquals(3, increment("c", "writing"));
         waiter.awaitAssert(PATIENCE, () -> {
             assertTrue(NODES.stream().noneMatch(node -> hasHalted(node, "writing")));

@@ -103,8 +103,8 @@ final class QuiescenceTracker {
         if (followed.remove(group) != null) {
             received.values().forEach(list -> list.matchesLocalState = false);
         }
-        LedGroup leading = led.remove(group);
-        for (Contact follower : leading == null ? List.<Contact>of() : leading.followers()) {
+        LedGroup ledGroup = led.remove(group);
+        for (Contact follower : ledGroup == null ? List.<Contact>of() : ledGroup.followers()) {
             SentList list = sent.get(follower);
             if (list != null && list.groups.remove(group) != null) {
                 changed(list);
@@ -147,9 +147,9 @@ final class QuiescenceTracker {
         }
         list.isAcknowledged = isAcknowledged;
         for (GroupId group : unknown) {
-            LedGroup leading = led.get(group);
-            if (leading != null) {
-                leading.raft().tell(Wake.INSTANCE);
+            LedGroup ledGroup = led.get(group);
+            if (ledGroup != null) {
+                ledGroup.raft().tell(Wake.INSTANCE);
             }
         }
     }
@@ -211,9 +211,9 @@ final class QuiescenceTracker {
     void wakeTimedOut(long nowNanos) {
         if (sent.keySet().stream().anyMatch(follower -> isTimedOut(follower, nowNanos))) {
             led.values().stream()
-                    .filter(leading ->
-                            leading.followers().stream().anyMatch(each -> isTimedOut(each, leading, nowNanos)))
-                    .forEach(leading -> leading.raft().tell(Wake.INSTANCE));
+                    .filter(ledGroup ->
+                            ledGroup.followers().stream().anyMatch(each -> isTimedOut(each, ledGroup, nowNanos)))
+                    .forEach(ledGroup -> ledGroup.raft().tell(Wake.INSTANCE));
         }
         boolean someExpired = received.values().removeIf(list -> nowNanos - list.atNanos >= timeoutNanos);
         if (someExpired || !allAreListed) {
@@ -226,13 +226,13 @@ final class QuiescenceTracker {
         for (Iterator<Map.Entry<GroupId, FollowedGroup>> each =
                         followed.entrySet().iterator();
                 each.hasNext(); ) {
-            Map.Entry<GroupId, FollowedGroup> following = each.next();
+            Map.Entry<GroupId, FollowedGroup> entry = each.next();
             boolean isListed = received.values().stream()
-                    .anyMatch(list -> list.contains(
-                            following.getKey(), following.getValue().quiescent()));
-            if (!isListed && nowNanos - following.getValue().sinceNanos() >= timeoutNanos) {
+                    .anyMatch(list ->
+                            list.contains(entry.getKey(), entry.getValue().quiescent()));
+            if (!isListed && nowNanos - entry.getValue().sinceNanos() >= timeoutNanos) {
                 each.remove();
-                following.getValue().raft().tell(Wake.INSTANCE);
+                entry.getValue().raft().tell(Wake.INSTANCE);
             }
             allAreListed &= isListed;
         }
@@ -243,9 +243,9 @@ final class QuiescenceTracker {
         return onAck == null || nowNanos - onAck >= timeoutNanos;
     }
 
-    private boolean isTimedOut(Contact follower, LedGroup leading, long nowNanos) {
-        long onAck = acknowledgedAtNanos.getOrDefault(follower, leading.sinceNanos());
-        long last = onAck - leading.sinceNanos() > 0 ? onAck : leading.sinceNanos();
+    private boolean isTimedOut(Contact follower, LedGroup ledGroup, long nowNanos) {
+        long onAck = acknowledgedAtNanos.getOrDefault(follower, ledGroup.sinceNanos());
+        long last = onAck - ledGroup.sinceNanos() > 0 ? onAck : ledGroup.sinceNanos();
         return nowNanos - last >= timeoutNanos;
     }
 }

@@ -51,8 +51,8 @@ public final class AdminClient {
     }
 
     /** Sends a request that is reserved for operators to the actor at {@code path}; see {@link OperatorLogins#ask}. */
-    public <Answer> CompletionStage<Answer> askAsOperator(
-            String path, Class<Answer> reply, Function<ActorRef<Answer>, ?> request, Duration timeout) {
+    public <Reply> CompletionStage<Reply> askAsOperator(
+            String path, Class<Reply> reply, Function<ActorRef<Reply>, ?> request, Duration timeout) {
         return logins.ask(
                         path,
                         timeout,
@@ -74,11 +74,11 @@ public final class AdminClient {
      * @param request creates the request from the reply-to reference
      * @throws IllegalArgumentException if {@code contact} is not of the form {@code host:port}
      */
-    public <Answer> CompletionStage<Answer> ask(
+    public <Reply> CompletionStage<Reply> ask(
             GroupId group,
             String contact,
-            Class<Answer> reply,
-            Function<ActorRef<Answer>, ReplicaInput> request,
+            Class<Reply> reply,
+            Function<ActorRef<Reply>, ReplicaInput> request,
             Duration timeout) {
         ActorSelection replica = Adapter.toClassic(system).actorSelection(replicaPath(group, contact));
         return Stages.of(

@@ -191,9 +191,10 @@ public final class MembershipOperation {
     private CompletionStage<MembershipOutcome> poll(
             MembershipOutcome outcome, long startTerm, Optional<String> lastLeader) {
         return leader(lastLeader).thenCompose(found -> {
-            Optional<Leader> leader = found.filter(leading -> leading.status().term() >= startTerm);
+            Optional<Leader> leader =
+                    found.filter(candidate -> candidate.status().term() >= startTerm);
             MembershipOutcome now =
-                    leader.map(leading -> outcome(leading.status())).orElse(outcome);
+                    leader.map(candidate -> outcome(candidate.status())).orElse(outcome);
             return now.result() == Result.UNDER_WAY
                     ? retryLater(now, () -> poll(now, startTerm, leader.map(Leader::contact)))
                     : CompletableFuture.completedFuture(now);
@@ -208,9 +209,9 @@ public final class MembershipOperation {
                         .status(group, last.get(), false, requestTimeout())
                         .handle((status, failure) -> Optional.ofNullable(status)
                                 .map(reply -> new Leader(last.get(), reply.group()))
-                                .filter(leading -> leading.status().role() == GroupStatus.Role.LEADER))
-                        .thenCompose(leading -> leading.isPresent()
-                                ? CompletableFuture.completedFuture(leading)
+                                .filter(candidate -> candidate.status().role() == GroupStatus.Role.LEADER))
+                        .thenCompose(candidate -> candidate.isPresent()
+                                ? CompletableFuture.completedFuture(candidate)
                                 : search.find(group, requestTimeout()));
     }
 

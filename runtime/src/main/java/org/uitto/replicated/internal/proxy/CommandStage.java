@@ -72,7 +72,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
     }
 
     /** The reply or failure of one command; both are null while it is pending. */
-    private static final class Slot {
+    private static final class Outcome {
         final long createdAtTick;
 
         @Nullable
@@ -81,7 +81,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
         @Nullable
         Throwable failure;
 
-        Slot(long createdAtTick) {
+        Outcome(long createdAtTick) {
             this.createdAtTick = createdAtTick;
         }
 
@@ -97,7 +97,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
          * A ring buffer, indexed by ticket. Tickets from {@code oldest} (inclusive) to {@code next} (exclusive) are in
          * use.
          */
-        private final @Nullable Slot[] slots = new Slot[inFlight];
+        private final @Nullable Outcome[] outcomes = new Outcome[inFlight];
 
         private long oldest;
         private long next;
@@ -155,7 +155,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
                 }
                 return;
             }
-            slots[index(next++)] = new Slot(tick);
+            outcomes[index(next++)] = new Outcome(tick);
             batch.add(created);
             if (batch.size() == 1) {
                 send.invoke(this); // Runs after upstream has pushed all elements that it has available.
@@ -195,27 +195,27 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
         }
 
         private void complete(StreamResult reply) {
-            Slot slot = reply.ticket() < oldest ? null : slots[index(reply.ticket())];
-            if (slot == null || !slot.isPending()) {
+            Outcome outcome = reply.ticket() < oldest ? null : outcomes[index(reply.ticket())];
+            if (outcome == null || !outcome.isPending()) {
                 return; // The reply arrived too late.
             } else if (reply instanceof StreamResults.Reply replied) {
-                slot.reply = replied.reply();
+                outcome.reply = replied.reply();
             } else if (reply instanceof StreamResults.Failure failed) {
-                slot.failure = failed.reason();
+                outcome.failure = failed.reason();
             }
         }
 
         private void emitReplies() {
             while (oldest < next && isAvailable(out)) {
-                Slot slot = requireNonNull(slots[index(oldest)]);
-                if (slot.isPending()) {
+                Outcome outcome = requireNonNull(outcomes[index(oldest)]);
+                if (outcome.isPending()) {
                     break;
                 }
-                slots[index(oldest++)] = null;
-                if (slot.failure == null) {
-                    push(out, reply(slot));
-                } else if (shouldStop(slot.failure)) {
-                    failStage(slot.failure);
+                outcomes[index(oldest++)] = null;
+                if (outcome.failure == null) {
+                    push(out, reply(outcome));
+                } else if (shouldStop(outcome.failure)) {
+                    failStage(outcome.failure);
                     return;
                 }
             }
@@ -225,8 +225,8 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
         }
 
         @SuppressWarnings("unchecked") // The reply has the type of the ref that the command was created with.
-        private Reply reply(Slot slot) {
-            return (Reply) requireNonNull(slot.reply);
+        private Reply reply(Outcome outcome) {
+            return (Reply) requireNonNull(outcome.reply);
         }
 
         private boolean completeIfDone() {
@@ -241,11 +241,11 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
         public void onTimer(Object key) {
             tick++;
             for (long ticket = oldest; ticket < next; ticket++) {
-                Slot slot = requireNonNull(slots[index(ticket)]);
-                if (tick - slot.createdAtTick <= TICKS) {
+                Outcome outcome = requireNonNull(outcomes[index(ticket)]);
+                if (tick - outcome.createdAtTick <= TICKS) {
                     break; // The remaining commands are more recent.
-                } else if (slot.isPending()) {
-                    slot.failure = new TimeoutException(
+                } else if (outcome.isPending()) {
+                    outcome.failure = new TimeoutException(
                             "No reply within " + org.uitto.text.internal.Durations.format(timeout));
                 }
             }

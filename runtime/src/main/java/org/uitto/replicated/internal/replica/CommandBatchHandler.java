@@ -69,10 +69,10 @@ final class CommandBatchHandler<Command, Event, State> {
             int start = input.position();
             input.setPosition(codec.positionAfter(input, serialized.count()));
             CommandContexts contexts = CommandContexts.read(input);
-            ClassShapes shapes =
+            ClassShapes schemas =
                     codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(start);
-            List<Object> commands = codec.readCommands(input, serialized.count(), shapes, home);
+            List<Object> commands = codec.readCommands(input, serialized.count(), schemas, home);
             leadership.prefetch(commands);
             for (Object command : commands) {
                 if (command instanceof CodecException unreadable) {

@@ -329,12 +329,12 @@ public final class Leadership<Command, Event, State> {
                 origin, Inside.effect(List.of(), List.of()), Optional.of(failed(origin, Failure.REJECTED, message)));
     }
 
-    private void respond(CommandOrigin origin, CommandResult answer) {
-        replies.add(origin.proxy(), answer);
+    private void respond(CommandOrigin origin, CommandResult result) {
+        replies.add(origin.proxy(), result);
         if (origin.handling() != Handling.NONE) {
             origin.handling()
                     .ended(
-                            answer instanceof Failed failed
+                            result instanceof Failed failed
                                     ? failed.failure()
                                             .name()
                                             .toLowerCase(Locale.ROOT)
@@ -347,13 +347,13 @@ public final class Leadership<Command, Event, State> {
         return new Failed(origin.number(), origin.sending().attempt(), failure, message);
     }
 
-    private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<CommandResult> answer) {
-        if (Inside.steps(effect).isEmpty() && answer.isEmpty()) {
+    private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<CommandResult> result) {
+        if (Inside.steps(effect).isEmpty() && result.isEmpty()) {
             respond(origin, new Done(origin.number(), origin.sending().attempt()));
             return;
         }
         needsConfirmation = true;
-        waiting.add(new Unconfirmed<>(origin, effect, speculative, nextTicket, answer));
+        waiting.add(new Unconfirmed<>(origin, effect, speculative, nextTicket, result));
     }
 
     private void awaitCommit(CommandOrigin origin, Effect<Event, State> effect, Command command) throws CodecException {
@@ -396,10 +396,10 @@ public final class Leadership<Command, Event, State> {
         proposals.add(EntryKind.EVENTS, entry.getBuffer(), 0, lengthBytes);
         BufferTrimmer.reset(entry);
         speculative = after;
-        CommandResult answer = origin.isLocal() && reply.isPresent()
+        CommandResult result = origin.isLocal() && reply.isPresent()
                 ? new RepliedLocally(origin.number(), CommandResult.ANY_ATTEMPT, reply.get())
                 : CommandResult.ofCommitted(origin.number(), replyBytes.orElse(new byte[0]));
-        waiting.add(new Proposed<>(origin, effect, after, answer, written, lengthBytes));
+        waiting.add(new Proposed<>(origin, effect, after, result, written, lengthBytes));
     }
 
     /**

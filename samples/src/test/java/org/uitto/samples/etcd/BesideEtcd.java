@@ -27,18 +27,19 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Measures this service beside Debian's etcd, three nodes of each on one machine, in turns: puts of 100 bytes by jetcd, and how soon one
- * succeeds after the leader was killed. A program, see the profile {@code versus} of this module.
+ * Benchmarks this service against Debian's etcd, with three nodes of each on one machine, in alternating turns:
+ * 100-byte puts with jetcd, and the failover time after the leader is killed. Run it with this module's Maven profile
+ * {@code versus}.
  */
 final class BesideEtcd {
     private static final int KEYS = 1024;
     private static final int VALUE_BYTES = 100;
 
-    /** Three nodes that speak etcd's API. */
+    /** Three nodes that serve the etcd API. */
     interface Nodes extends AutoCloseable {
         List<String> endpoints();
 
-        /** Kills the leader and says which it was. */
+        /** Kills the leader and returns its index. */
         int killLeader() throws InterruptedException;
 
         void restart(int node) throws IOException;
@@ -47,11 +48,11 @@ final class BesideEtcd {
         void close();
     }
 
-    /** What so many puts in flight did for a while. */
+    /** The throughput and latencies of one measurement window. */
     record Window(double perSecond, Histogram nanos) {}
 
     /** One system and its client. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Their ends are counted.
+    @SuppressWarnings("FutureReturnValueIgnored") // Completions are counted.
     static final class Contender implements AutoCloseable {
         final String name;
         final Nodes nodes;
@@ -105,7 +106,10 @@ final class BesideEtcd {
             });
         }
 
-        /** From the kill of the leader until a put succeeds that was asked for after it. One is asked for every 10 ms. */
+        /**
+         * Measures the time from killing the leader until a put sent after the kill succeeds. A put is sent every 10
+         * ms.
+         */
         void failOver() throws InterruptedException, IOException {
             int killed = nodes.killLeader();
             long killedNanos = System.nanoTime();
@@ -146,7 +150,7 @@ final class BesideEtcd {
 
     private BesideEtcd() {}
 
-    /** Arguments: seconds of warm-up for each, how many windows of how many seconds, puts in flight, kills. */
+    /** Arguments: seconds of warm-up, number of windows, seconds per window, puts in flight, number of kills. */
     public static void main(String[] arguments) throws Exception {
         double[] numbers =
                 Arrays.stream(arguments).mapToDouble(Double::parseDouble).toArray();
@@ -155,7 +159,7 @@ final class BesideEtcd {
                 Contender uitto = new Contender("Uitto", UittoCluster.start())) {
             List<Contender> both = List.of(etcd, uitto);
             int inFlight = (int) numbers[3];
-            for (Contender each : both) { // The second is the one that compiles as it runs.
+            for (Contender each : both) { // Uitto needs the longer warm-up, for JIT compilation.
                 for (double seconds = each == etcd ? numbers[0] * 3 / 4 : 0; seconds < numbers[0]; seconds += 5) {
                     System.out.printf(
                             Locale.ROOT,
@@ -178,10 +182,10 @@ final class BesideEtcd {
         } finally {
             MoreFiles.deleteRecursively(folder);
         }
-        System.exit(0); // jetcd's threads would stay.
+        System.exit(0); // jetcd's threads would keep the JVM alive.
     }
 
-    /** Who leads, by the place in {@code endpoints}; waits until all of them are there and say the same. */
+    /** Waits until all nodes respond and agree on the leader, and returns its index in {@code endpoints}. */
     static int leader(List<String> endpoints) throws InterruptedException {
         try (Client client =
                 Client.builder().endpoints(endpoints.toArray(String[]::new)).build()) {
@@ -196,7 +200,7 @@ final class BesideEtcd {
                         members.add(status.getHeader().getMemberId());
                         leaders.add(status.getLeader());
                     } catch (ExecutionException | TimeoutException e) {
-                        leaders.add(0L); // Not there yet.
+                        leaders.add(0L); // The node is not up yet.
                     }
                 }
                 if (leaders.size() == 1 && !leaders.contains(0L)) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.ClientCertificates;
 
-/** Who gets in where clients must speak TLS and show a certificate. */
+/** Client authentication with mutual TLS. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
@@ -54,7 +54,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void letsInWhoShowsACertificate() throws Exception {
+    void acceptsAClientWithACertificate() throws Exception {
         assertTrue(etcd.endpoint().toString().startsWith("https://127.0.0.1:"), etcd.endpoint()::toString);
         try (Client client = client().sslContext(
                         tls -> tls.trustManager(folder.resolve("ca.crt").toFile())
@@ -68,12 +68,12 @@ class ClientTlsTest {
     }
 
     @Test
-    void letsNobodyElseIn() {
+    void rejectsAClientWithoutACertificate() {
         assertThrows(IOException.class, () -> members(certificates.withoutCertificate()));
     }
 
     @Test
-    void speaksJsonToo() throws Exception {
+    void servesJsonOverTls() throws Exception {
         HttpResponse<String> response = members(certificates.ofClient());
         assertEquals(HttpClient.Version.HTTP_1_1, response.version());
         assertTrue(response.body().contains("\"clientURLs\":[\"" + etcd.endpoint() + "\"]"), response::body);

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Three nodes of etcd itself. */
+/** A three-node cluster of the real etcd. */
 final class DebianCluster implements BesideEtcd.Nodes {
     private static final int COUNT = 3;
 
@@ -27,7 +27,7 @@ final class DebianCluster implements BesideEtcd.Nodes {
                 .toList();
     }
 
-    /** Returns when there is a leader. */
+    /** Starts the cluster and waits for a leader. */
     static DebianCluster start(Path folder) throws IOException, InterruptedException {
         DebianCluster cluster = new DebianCluster(folder);
         for (int i = 0; i < COUNT; i++) {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** etcd itself, one node of it, to compare with: the program of Debian's package etcd-server. */
+/** A single node of the real etcd, from Debian's package etcd-server, for comparisons. */
 final class DebianEtcd implements AutoCloseable {
     private final Process process;
     private final String endpoint;
@@ -26,7 +26,7 @@ final class DebianEtcd implements AutoCloseable {
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
-    /** Returns when it listens. */
+    /** Starts etcd and waits until it listens. */
     static DebianEtcd start(Path folder) throws IOException, InterruptedException {
         int port = LoopbackPorts.one();
         String client = "http://127.0.0.1:" + port;
@@ -35,7 +35,7 @@ final class DebianEtcd implements AutoCloseable {
         DebianEtcd etcd = new DebianEtcd(process, client);
         while (!listens(port)) {
             if (!process.isAlive()) {
-                throw new IOException("etcd has ended: " + Files.readString(folder.resolve("default.log")));
+                throw new IOException("etcd has exited: " + Files.readString(folder.resolve("default.log")));
             }
             process.waitFor(50, TimeUnit.MILLISECONDS);
         }
@@ -43,9 +43,9 @@ final class DebianEtcd implements AutoCloseable {
     }
 
     /**
-     * Starts a node, without waiting for it.
+     * Starts a node without waiting for it.
      *
-     * @param all the names and peers' addresses of all members
+     * @param all the names and peer URLs of all members
      */
     static Process launch(String name, Path folder, String client, String peer, String all) throws IOException {
         return new ProcessBuilder(List.of(

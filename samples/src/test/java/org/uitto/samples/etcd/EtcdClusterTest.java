@@ -36,14 +36,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What jetcd notices of a leader that is killed: nothing but the time it takes. */
+/** A failover is invisible to jetcd, apart from the delay. */
 @Timeout(300)
 class EtcdClusterTest {
     private static final int PUTS = 20;
 
     @Tag("thorough")
     @Test
-    void losesNoEventNoLeaseAndNoPutWithItsLeader() throws Exception {
+    void aFailoverLosesNoEventLeaseOrPut() throws Exception {
         try (EtcdProcesses nodes = EtcdProcesses.start();
                 Client client = Client.builder().endpoints(nodes.endpoints()).build()) {
             KV kv = client.getKVClient();
@@ -73,7 +73,7 @@ class EtcdClusterTest {
                 put.add(String.valueOf(i));
             }
 
-            Set<String> events = new LinkedHashSet<>(); // A put that was made again is seen again.
+            Set<String> events = new LinkedHashSet<>(); // A retried put may produce a second event.
             while (events.size() < PUTS) {
                 events.add(String.valueOf(seen.poll(60, TimeUnit.SECONDS)));
             }
@@ -84,7 +84,7 @@ class EtcdClusterTest {
 
     @Tag("thorough")
     @Test
-    void endsWatchesThatNeedALeaderWhenThereIsNone() throws Exception {
+    void failsWatchesThatRequireALeaderWhenThereIsNone() throws Exception {
         try (EtcdProcesses nodes = EtcdProcesses.start()) {
             URI own = nodes.endpoint("a");
             ManagedChannel channel = NettyChannelBuilder.forAddress(own.getHost(), own.getPort())
@@ -112,7 +112,7 @@ class EtcdClusterTest {
         }
     }
 
-    /** A put whose outcome is unknown is made again, as clients do that care: the value is the same, and so is the key. */
+    /** Retries a put whose outcome is unknown. This is safe, because the key and the value are the same. */
     private static void put(KV kv, String key, String value) throws Exception {
         kv.put(bytes(key), bytes(value), PutOption.builder().withAutoRetry().build())
                 .get();

@@ -14,9 +14,9 @@ import java.util.concurrent.ExecutionException;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** Three nodes started by the command {@code etcd}, each a process of its own. */
+/** Three node processes started with the {@code etcd} command. */
 final class EtcdProcesses implements AutoCloseable {
-    /** Has the settings and the folders. Its own processes are never started. */
+    /** Provides the settings and the folders. Its own processes are never started. */
     private final LocalCluster cluster = LocalCluster.create(SampleActor.ETCD);
 
     private final Map<String, Process> processes = new LinkedHashMap<>();
@@ -52,26 +52,26 @@ final class EtcdProcesses implements AutoCloseable {
     }
 
     private static void awaitReady(Process process) throws IOException {
-        StringBuilder said = new StringBuilder();
+        StringBuilder output = new StringBuilder();
         BufferedReader reader = process.inputReader(StandardCharsets.UTF_8);
         for (String line = reader.readLine(); line != null; line = reader.readLine()) {
             if (line.startsWith("etcd: ready at ")) {
-                readOn(reader);
+                drain(reader);
                 return;
             }
-            said.append(line).append('\n');
+            output.append(line).append('\n');
         }
-        throw new IOException("A node has ended: " + said);
+        throw new IOException("A node has exited: " + output);
     }
 
-    /** A node whose words nobody reads would stand still as soon as it has said too many. */
-    private static void readOn(BufferedReader reader) {
+    /** Discards the output. A node would block once its output pipe is full. */
+    private static void drain(BufferedReader reader) {
         Thread thread = new Thread(
                 () -> {
                     try {
                         reader.transferTo(Writer.nullWriter());
                     } catch (IOException e) {
-                        // It has ended.
+                        // The process has exited.
                     }
                 },
                 "etcd-output");
@@ -87,10 +87,10 @@ final class EtcdProcesses implements AutoCloseable {
         return URI.create("http://" + cluster.etcd(node));
     }
 
-    /** The node that says that it leads, as soon as one does. */
+    /** Waits until a node reports itself as the leader, and returns it. */
     String leader() throws InterruptedException, ExecutionException {
         try (Client client = Client.builder().endpoints(endpoints()).build()) {
-            while (true) { // An election may be under way.
+            while (true) { // An election may be in progress.
                 for (String node : LocalCluster.NODES) {
                     var status = client.getMaintenanceClient()
                             .statusMember(endpoint(node).toString())
@@ -103,7 +103,7 @@ final class EtcdProcesses implements AutoCloseable {
         }
     }
 
-    /** Ends a node as kill -9 does. */
+    /** Kills a node with SIGKILL. */
     void kill(String node) {
         Objects.requireNonNull(processes.get(node)).destroyForcibly().onExit().join();
     }

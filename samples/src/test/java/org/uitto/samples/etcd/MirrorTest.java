@@ -24,10 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code etcdctl make-mirror} moves keys between etcd and this service, in both directions, while somebody changes them. */
+/**
+ * {@code etcdctl make-mirror} copies keys between etcd and this service, in both directions, and follows later changes.
+ */
 @Timeout(300)
 class MirrorTest {
-    /** More than a mirror reads at a time. */
+    /** More than the mirror's batch size. */
     private static final int KEYS = 1_100;
 
     @BeforeAll
@@ -59,7 +61,7 @@ class MirrorTest {
         try (Client source = Client.builder().endpoints(from).build();
                 Client copy = Client.builder().endpoints(to).build()) {
             KV kv = source.getKVClient();
-            for (int i = 0; i < KEYS; i += 100) { // As many as etcd takes in one transaction, and less.
+            for (int i = 0; i < KEYS; i += 100) { // Stays below etcd's limit of operations per transaction.
                 kv.txn().Then(puts(i, i + 100)).commit().get();
             }
             Process mirror = mirror(from, to, log);
@@ -101,7 +103,7 @@ class MirrorTest {
     private static void awaitSame(Client source, Client copy, Process mirror, Path log) throws Exception {
         Map<String, String> expected = all(source);
         while (!all(copy).equals(expected)) {
-            assertTrue(mirror.isAlive(), () -> "The mirror has ended: " + text(log));
+            assertTrue(mirror.isAlive(), () -> "The mirror has exited: " + text(log));
             mirror.waitFor(20, TimeUnit.MILLISECONDS);
         }
     }

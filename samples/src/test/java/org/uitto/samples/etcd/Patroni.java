@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Patroni with a PostgreSQL server, of which it decides by etcd's API whether it is the primary. */
+/** A Patroni process with its PostgreSQL server. Patroni elects the primary through the etcd API. */
 final class Patroni implements AutoCloseable {
-    /** Neither of the two runs as root. */
+    /** Patroni and PostgreSQL refuse to run as root. */
     private static final String USER = "postgres";
 
     private static final String SETTINGS = """
@@ -44,7 +44,7 @@ final class Patroni implements AutoCloseable {
     private final Path folder;
     private final Process process;
 
-    /** Starts it, with fresh data in {@code folder}. */
+    /** Starts Patroni with fresh data in {@code folder}. */
     Patroni(String name, Path folder, Path postgresql, List<URI> etcd) throws IOException {
         this.folder = Files.createDirectory(folder.resolve(name));
         Files.setOwner(
@@ -73,13 +73,13 @@ final class Patroni implements AutoCloseable {
         return folder.resolve("patroni.log");
     }
 
-    /** What it has said so far. */
-    String said() throws IOException {
+    /** Returns the log so far. */
+    String output() throws IOException {
         return Files.readString(log());
     }
 
-    /** Whether it says that its server is one: "primary" or "replica". */
-    boolean is(String role) throws InterruptedException {
+    /** Whether Patroni reports {@code role}, "primary" or "replica", for its server. */
+    boolean hasRole(String role) throws InterruptedException {
         try {
             return http.send(
                                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + restPort + "/" + role))
@@ -92,15 +92,15 @@ final class Patroni implements AutoCloseable {
         }
     }
 
-    /** Where its server is, for JDBC. */
+    /** Returns the JDBC URL of the server. */
     String url() {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres&password=of-this-test";
     }
 
-    /** Kills it and its server at once, as when a machine is lost. */
+    /** Kills Patroni and its server together, as a machine failure would. */
     void kill() throws IOException {
         List<ProcessHandle> all = process.descendants().toList();
-        Path pidFile = folder.resolve("data/postmaster.pid"); // The server is no child of Patroni's.
+        Path pidFile = folder.resolve("data/postmaster.pid"); // The server is not a child process of Patroni.
         if (Files.exists(pidFile)) {
             ProcessHandle.of(Long.parseLong(Files.readAllLines(pidFile).get(0).trim()))
                     .ifPresent(server -> {

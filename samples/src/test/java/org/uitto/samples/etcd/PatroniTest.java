@@ -19,17 +19,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Patroni keeps PostgreSQL going by this service as it does by etcd. */
+/** Patroni manages PostgreSQL with this service as it does with etcd. */
 @Tag("long")
 @Timeout(600)
 class PatroniTest {
     private static final Path POSTGRESQL = Path.of("/usr/lib/postgresql/15/bin");
 
-    /** How long Patroni's primary lives without being able to say so: {@code ttl} in its settings. */
+    /** The lifetime of the primary's lease: {@code ttl} in Patroni's settings. */
     private static final Duration LEASE = Duration.ofSeconds(30);
 
     @Test
-    void losesNoPrimaryWithALeaderAndReplacesOneThatDies(@TempDir Path folder) throws Exception {
+    void keepsThePrimaryAcrossAFailoverAndReplacesADeadOne(@TempDir Path folder) throws Exception {
         assumeTrue(
                 DebianEtcd.has("patroni") && Files.isExecutable(POSTGRESQL.resolve("postgres")),
                 "Needs Debian's packages patroni and postgresql-15");
@@ -38,7 +38,7 @@ class PatroniTest {
                 Patroni one = new Patroni("one", folder, POSTGRESQL, nodes.endpoints())) {
             awaitPrimary(one);
             try (Patroni two = new Patroni("two", folder, POSTGRESQL, nodes.endpoints())) {
-                await(two, () -> two.is("replica"));
+                await(two, () -> two.hasRole("replica"));
                 execute(one, "create table sold (name text)");
 
                 nodes.kill(nodes.leader());
@@ -49,12 +49,12 @@ class PatroniTest {
                     try {
                         execute(one, "insert into sold values ('" + i + "')");
                     } catch (SQLException e) {
-                        throw new AssertionError(one.said(), e);
+                        throw new AssertionError(one.output(), e);
                     }
-                    assertTrue(one.is("primary"), one.said());
+                    assertTrue(one.hasRole("primary"), one.output());
                     TimeUnit.MILLISECONDS.sleep(200);
                 }
-                assertFalse(one.said().contains("demot"), one.said());
+                assertFalse(one.output().contains("demot"), one.output());
 
                 one.kill();
                 awaitPrimary(two);
@@ -63,25 +63,27 @@ class PatroniTest {
         }
     }
 
-    /** Patroni calls a server the primary as soon as it has the lock; it takes writes once it was promoted. */
+    /**
+     * Patroni reports a primary as soon as it holds the lock, but the server accepts writes only after its promotion.
+     */
     private static void awaitPrimary(Patroni node) throws Exception {
-        await(node, () -> node.is("primary") && takesWrites(node));
+        await(node, () -> node.hasRole("primary") && acceptsWrites(node));
     }
 
     private static void await(Patroni node, Callable<Boolean> condition) throws Exception {
-        long begunNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (!condition.call()) {
-            assertTrue(System.nanoTime() - begunNanos < TimeUnit.MINUTES.toNanos(3), node.said());
+            assertTrue(System.nanoTime() - startNanos < TimeUnit.MINUTES.toNanos(3), node.output());
             TimeUnit.MILLISECONDS.sleep(100);
         }
     }
 
-    private static boolean takesWrites(Patroni node) {
+    private static boolean acceptsWrites(Patroni node) {
         try (Connection connection = DriverManager.getConnection(node.url());
                 ResultSet answer = connection.createStatement().executeQuery("select not pg_is_in_recovery()")) {
             return answer.next() && answer.getBoolean(1);
         } catch (SQLException e) {
-            return false; // It is being started.
+            return false; // The server is still starting.
         }
     }
 

@@ -11,21 +11,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What python-etcd3, a client of etcd from Debian's package python3-etcd3, gets from an embedded node. */
+/** The python-etcd3 client, from Debian's package python3-etcd3, against an embedded node. */
 @Timeout(120)
 class PythonClientTest {
-    private static final String PYTHON = "/usr/bin/python3"; // Debian's own has Debian's packages.
+    private static final String PYTHON = "/usr/bin/python3"; // Only the system Python sees Debian's packages.
 
-    private record Said(int exitCode, String text) {}
+    private record CommandResult(int exitCode, String text) {}
 
-    private static Said run(String... command) throws IOException, InterruptedException {
+    private static CommandResult run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String text = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Said(process.waitFor(), text);
+        return new CommandResult(process.waitFor(), text);
     }
 
     @Test
-    void findsWhatItExpectsOfEtcd(@TempDir Path folder) throws Exception {
+    void runsTheCommonClientOperations(@TempDir Path folder) throws Exception {
         assumeTrue(
                 Path.of(PYTHON).toFile().canExecute()
                         && run(PYTHON, "-c", "import etcd3").exitCode() == 0,
@@ -34,7 +34,8 @@ class PythonClientTest {
                         .toURI())
                 .toString();
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(folder)) {
-            Said said = run(PYTHON, script, String.valueOf(etcd.endpoint().getPort()));
+            CommandResult result =
+                    run(PYTHON, script, String.valueOf(etcd.endpoint().getPort()));
             assertEquals("""
                     missing: None
                     get: fruit/a=apricot version 2
@@ -49,7 +50,7 @@ class PythonClientTest {
                     unlocked: ['first', 'second'] True
                     deleted: 3
                     members: ['default']
-                    """, said.text());
+                    """, result.text());
         }
     }
 }

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients see no difference between etcd and this service: both are asked the same, and their answers compared. */
+/** Sends the same requests to etcd and to this service, and compares the responses. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
 class SameAsEtcdTest {
-    /** Asks one server. */
-    private interface Asking {
+    /** Sends a request to one server. */
+    private interface Requester {
         String ask(String request) throws IOException, InterruptedException;
     }
 
@@ -43,7 +43,7 @@ class SameAsEtcdTest {
 
     private final ExecutorService pool = Executors.newSingleThreadExecutor();
     private final HttpClient http = HttpClient.newHttpClient();
-    private volatile String firstRevision = ""; // Of both, since they are asked the same.
+    private volatile String firstRevision = ""; // The same for both servers, since they get the same requests.
     private DebianEtcd etcd;
     private EmbeddedEtcd ours;
 
@@ -69,7 +69,7 @@ class SameAsEtcdTest {
 
     @Tag("thorough")
     @Test
-    void saysTheSameToEtcdctl(@TempDir Path folder) throws Exception {
+    void etcdctlOutputMatchesEtcd(@TempDir Path folder) throws Exception {
         assertSame(
                 "etcdctl.txt",
                 new Etcdctl(etcd.endpoint(), Files.createDirectory(folder.resolve("theirs")))::run,
@@ -77,14 +77,14 @@ class SameAsEtcdTest {
     }
 
     @Test
-    void saysTheSameAsJson() throws Exception {
+    void jsonResponsesMatchEtcd() throws Exception {
         assertSame(
                 "json.txt",
                 request -> post(etcd.endpoint(), request),
                 request -> post(ours.endpoint().toString(), request));
     }
 
-    private void assertSame(String requests, Asking theirs, Asking own) throws Exception {
+    private void assertSame(String requests, Requester theirs, Requester own) throws Exception {
         List<String> differences = new ArrayList<>();
         for (String request : lines(requests)) {
             Future<String> theirAnswer = pool.submit(() -> theirs.ask(request));
@@ -106,10 +106,10 @@ class SameAsEtcdTest {
         }
     }
 
-    /** The status and the body, without what differs from server to server. */
+    /** Returns the status and the body, with server-specific values normalized. */
     private String post(String endpoint, String line) throws IOException, InterruptedException {
         String request = line.replaceFirst("^[0-9]+: ", "");
-        long mostLines = request.equals(line) ? Long.MAX_VALUE : Long.parseLong(line.substring(0, line.indexOf(':')));
+        long maxLines = request.equals(line) ? Long.MAX_VALUE : Long.parseLong(line.substring(0, line.indexOf(':')));
         int space = request.indexOf(' ');
         HttpResponse<Stream<String>> response = http.send(
                 HttpRequest.newBuilder(URI.create(endpoint + "/v3/" + request.substring(0, space)))
@@ -118,7 +118,7 @@ class SameAsEtcdTest {
                         .build(),
                 HttpResponse.BodyHandlers.ofLines());
         try (Stream<String> lines = response.body()) {
-            String body = lines.limit(mostLines).collect(Collectors.joining("\n"));
+            String body = lines.limit(maxLines).collect(Collectors.joining("\n"));
             Matcher revision = REVISION.matcher(body);
             if (firstRevision.isEmpty() && revision.find()) {
                 firstRevision = revision.group(1);

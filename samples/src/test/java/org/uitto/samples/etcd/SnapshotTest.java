@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code etcdctl snapshot} saves what is here, and etcd goes on from it. */
+/** {@code etcdctl snapshot} saves this service's data, and etcd can be restored from it. */
 @Timeout(300)
 class SnapshotTest {
-    /** So many that not even the pages that tell of others have room in one. */
+    /** Enough keys to need more than one branch page in the snapshot's B+ tree. */
     private static final int KEYS = 10_000;
 
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, UTF_8);
     }
 
-    /** Leaves a lease, and gives its id as {@code etcdctl} has it. */
+    /** Fills the store and returns the id of a lease in the format of {@code etcdctl}. */
     private static String fill(Client client) throws Exception {
         KV kv = client.getKVClient();
         for (int i = 0; i < KEYS; i += 100) {
@@ -54,7 +54,7 @@ class SnapshotTest {
 
     @Tag("thorough")
     @Test
-    void letsEtcdGoOnWithAllRevisionsAndLeases(@TempDir Path folder) throws Exception {
+    void etcdRestoresAllRevisionsAndLeases(@TempDir Path folder) throws Exception {
         assumeTrue(
                 DebianEtcd.has("etcd") && DebianEtcd.has("etcdctl"),
                 "Needs the programs of Debian's packages etcd-server and etcd-client");
@@ -68,7 +68,7 @@ class SnapshotTest {
 
             try (DebianEtcd etcd = DebianEtcd.start(folder)) {
                 Etcdctl theirs = new Etcdctl(etcd.endpoint(), folder);
-                for (String question : List.of(
+                for (String query : List.of(
                         "get '' --from-key -w json",
                         "get '' --from-key --rev=80 -w json",
                         "get '' --from-key --rev=79",
@@ -76,7 +76,7 @@ class SnapshotTest {
                         "get key-2 --rev=103 -w json",
                         "2: watch key-2 --rev=90",
                         "lease timetolive --keys " + lease)) {
-                    assertEquals(own.run(question), theirs.run(question), question);
+                    assertEquals(own.run(query), theirs.run(query), query);
                 }
             }
         }

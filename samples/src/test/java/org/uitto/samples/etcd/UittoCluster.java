@@ -5,7 +5,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.cluster.SmallMachine;
 
-/** Three nodes of this service, as the command {@code etcd} sets them. */
+/** Three nodes of this service, configured as by the {@code etcd} command. */
 final class UittoCluster implements BesideEtcd.Nodes {
     private final LocalCluster cluster = LocalCluster.create(
             SampleActor.ETCD,

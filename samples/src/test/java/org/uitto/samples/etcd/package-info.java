@@ -1,4 +1,4 @@
-/** The service for etcd's clients: its store on simulated clusters, and what real clients see of it. */
+/** Tests of the etcd service: its store on simulated clusters, and its behavior with real clients. */
 @NullMarked
 package org.uitto.samples.etcd;
 

@@ -12,26 +12,29 @@ import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.RecoveryCompleted;
 
-/** Recovers from the journal of {@code uitto.log.journal}, writes ten events, deletes all, and tells what happened. */
+/**
+ * Recovers from the journal named by {@code uitto.log.journal}, writes ten events, deletes them all, and reports each
+ * step.
+ */
 final class DeletingWriter extends AbstractPersistentActor {
     static final String ID = "deleting-writer";
 
     private static final int EVENTS = 10;
 
     private final List<String> replayed = new ArrayList<>();
-    private final List<String> story = new ArrayList<>();
-    private final CompletableFuture<List<String>> told;
+    private final List<String> steps = new ArrayList<>();
+    private final CompletableFuture<List<String>> result;
 
-    private DeletingWriter(CompletableFuture<List<String>> told) {
-        this.told = told;
+    private DeletingWriter(CompletableFuture<List<String>> result) {
+        this.result = result;
     }
 
-    /** Runs one in {@code system}, and ends both. */
+    /** Runs a writer in {@code system}, and then terminates the system. */
     static List<String> run(ActorSystem system) {
-        CompletableFuture<List<String>> told = new CompletableFuture<>();
-        system.actorOf(Props.create(DeletingWriter.class, () -> new DeletingWriter(told)));
+        CompletableFuture<List<String>> result = new CompletableFuture<>();
+        system.actorOf(Props.create(DeletingWriter.class, () -> new DeletingWriter(result)));
         try {
-            return told.orTimeout(3, TimeUnit.MINUTES).join();
+            return result.orTimeout(3, TimeUnit.MINUTES).join();
         } finally {
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().join();
@@ -62,10 +65,10 @@ final class DeletingWriter extends AbstractPersistentActor {
     }
 
     private void write() {
-        story.add("recovered " + lastSequenceNr() + " " + replayed);
+        steps.add("recovered " + lastSequenceNr() + " " + replayed);
         persistAll(Collections.nCopies(EVENTS, "event"), event -> {
             if (lastSequenceNr() % EVENTS == 0) {
-                story.add("written " + lastSequenceNr());
+                steps.add("written " + lastSequenceNr());
                 deleteMessages(lastSequenceNr());
             }
         });
@@ -75,20 +78,20 @@ final class DeletingWriter extends AbstractPersistentActor {
     public Receive createReceive() {
         return receiveBuilder()
                 .match(DeleteMessagesSuccess.class, deleted -> {
-                    story.add("deleted " + deleted.toSequenceNr());
-                    told.complete(story);
+                    steps.add("deleted " + deleted.toSequenceNr());
+                    result.complete(steps);
                 })
-                .match(DeleteMessagesFailure.class, failed -> told.completeExceptionally(failed.cause()))
+                .match(DeleteMessagesFailure.class, failed -> result.completeExceptionally(failed.cause()))
                 .build();
     }
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        told.completeExceptionally(cause);
+        result.completeExceptionally(cause);
     }
 
     @Override
     public void onPersistFailure(Throwable cause, Object event, long seqNr) {
-        told.completeExceptionally(cause);
+        result.completeExceptionally(cause);
     }
 }

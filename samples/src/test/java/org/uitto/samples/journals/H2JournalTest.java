@@ -6,7 +6,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 
-/** The log in H2 files, one a node. */
+/** The Raft log in H2, with one file per node. */
 final class H2JournalTest extends OtherJournalTest {
     @Override
     List<String> lines(String node, Path data) {

@@ -25,15 +25,18 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.CountingClient;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** What a journal must do to hold Raft's log. A subclass says which journal, by a file of {@code config/} alone. */
+/**
+ * The requirements on a journal plugin that stores the Raft log. A subclass selects the plugin with nothing but a file
+ * from {@code config/}.
+ */
 @Timeout(600)
 abstract class OtherJournalTest {
     private static final String LOG = "uitto/counter/";
 
-    /** The lines that a user adds to the settings of {@code node}. Its data, if in files, goes to {@code data}. */
+    /** Returns the lines that a user adds to the settings of {@code node}. File-based data goes to {@code data}. */
     abstract List<String> lines(String node, Path data) throws IOException, InterruptedException;
 
-    /** A connection to what {@code node} wrote, now that it is ended. */
+    /** Connects to the database of {@code node}, which has stopped. */
     abstract Connection connect(String node, Path data) throws SQLException;
 
     @Tag("thorough")
@@ -68,9 +71,9 @@ abstract class OtherJournalTest {
         }
     }
 
-    /** What compaction relies on. */
+    /** Compaction relies on this. */
     @Test
-    void freesWhatIsDeletedAndKeepsTheHighestSequenceNumber() throws IOException, SQLException, InterruptedException {
+    void removesDeletedEventsButKeepsTheHighestSequenceNumber() throws IOException, SQLException, InterruptedException {
         try (LocalCluster cluster = newCluster()) {
             Config settings = ConfigFactory.parseString("pekko.actor.provider = local")
                     .withFallback(ActorSystems.load(cluster.configOf("a")));
@@ -111,7 +114,7 @@ abstract class OtherJournalTest {
         }
     }
 
-    /** The line that includes {@code file} of {@code config/}. */
+    /** Returns the line that includes {@code file} from {@code config/}. */
     static String include(String file) {
         return "include required(file(\"" + Path.of("../config").resolve(file).toAbsolutePath() + "\"))";
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** The log in PostgreSQL, a database a node. One server for all is what a test can afford. */
+/** The Raft log in PostgreSQL, with one database per node. The nodes share a server to keep the test cheap. */
 @Tag("thorough")
 final class PostgresqlJournalTest extends OtherJournalTest {
     private static @Nullable PostgresqlServer started;
@@ -33,7 +33,7 @@ final class PostgresqlJournalTest extends OtherJournalTest {
     }
 
     @AfterAll
-    static void endServer() throws IOException {
+    static void stopServer() throws IOException {
         if (started != null) {
             started.close();
         }

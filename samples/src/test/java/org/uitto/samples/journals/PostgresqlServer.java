@@ -25,31 +25,34 @@ import org.uitto.samples.docs.Block;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
- * A PostgreSQL server of this test's own, from the programs of Debian's package: fresh data in a temporary folder, a free
- * port of loopback. Its user and its databases are made by the commands of {@code docs/operate/journals.md}. It ends with {@link #close}, and when this process ends.
+ * A private PostgreSQL server from Debian's package, with fresh data in a temporary folder and a free loopback port.
+ * Its user and databases are created with the commands in {@code docs/operate/journals.md}. It stops on {@link #close}
+ * or when this process exits.
  */
 public final class PostgresqlServer implements AutoCloseable {
     private static final String ADMINISTRATOR = "postgres";
     private static final String USER = "uitto";
     private static final String PASSWORD = "of-this-test";
 
-    /** The page's commands that make a user, which asks for a password twice, and the first node's database. */
+    /**
+     * The documented commands that create a user, which prompts twice for a password, and the first node's database.
+     */
     private static final Block COMMANDS = Block.with("docs/operate/journals.md", "createuser");
 
     private static final String DATABASE_OF_THE_PAGE = "example-a";
 
     private static final Path INSTALLATIONS = Path.of("/usr/lib/postgresql");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int TRIES = 5;
 
-    /** The server takes no root, and a test in a container often is. */
+    /** PostgreSQL refuses to run as root, the usual user in a container. */
     private static final List<String> ORDINARY_USERS = List.of("postgres", "nobody");
 
     private final Path programs;
     private final Path folder;
     private final Process process;
     private final int port;
-    private final Thread hook = new Thread(this::end, "postgresql-end");
+    private final Thread hook = new Thread(this::stop, "postgresql-end");
 
     private PostgresqlServer(Path programs, Path folder, Process process, int port) {
         this.programs = programs;
@@ -59,7 +62,7 @@ public final class PostgresqlServer implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** The folder of the programs of the newest version that is installed. */
+    /** Returns the {@code bin} directory of the newest installed version. */
     public static Optional<Path> programs() {
         if (!Files.isDirectory(INSTALLATIONS)) {
             return Optional.empty();
@@ -81,7 +84,7 @@ public final class PostgresqlServer implements AutoCloseable {
         return name.matches("\\d+(\\.\\d+)?") ? Double.parseDouble(name) : 0;
     }
 
-    /** Makes the data and starts the server, with its defaults: fsync is on. */
+    /** Initializes the data directory and starts the server with its defaults, so fsync is on. */
     public static PostgresqlServer start(Path programs) throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("uitto-postgresql-");
         List<String> asUser = asOrdinaryUser(folder);
@@ -118,7 +121,7 @@ public final class PostgresqlServer implements AutoCloseable {
         throw new IllegalStateException("PostgreSQL does not start:\n" + Files.readString(output(folder)));
     }
 
-    /** What to put before a command for it to run as a user who is not root, and the folder as that user's. */
+    /** Returns the command prefix for running as a non-root user, and makes that user the owner of {@code folder}. */
     private static List<String> asOrdinaryUser(Path folder) throws IOException {
         if (!"root".equals(System.getProperty("user.name"))) {
             return List.of();
@@ -128,13 +131,13 @@ public final class PostgresqlServer implements AutoCloseable {
                 Files.setOwner(
                         folder,
                         FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(user));
-                // Becomes the command, other than runuser: the process id is the server's.
+                // Unlike runuser, setpriv execs the command, so the process id is the server's.
                 return List.of("setpriv", "--reuid=" + user, "--clear-groups", "--");
             } catch (UserPrincipalNotFoundException e) {
-                // The next one.
+                // Try the next user.
             }
         }
-        throw new IllegalStateException("There is none of the users " + ORDINARY_USERS + " to run PostgreSQL as");
+        throw new IllegalStateException("Cannot run PostgreSQL: none of the users " + ORDINARY_USERS + " exists");
     }
 
     private static Process launch(Path folder, List<String> asUser, String... command) throws IOException {
@@ -153,7 +156,7 @@ public final class PostgresqlServer implements AutoCloseable {
         int exitCode = launch(folder, asUser, command).waitFor();
         if (exitCode != 0) {
             throw new IllegalStateException(
-                    command[0] + " ended with " + exitCode + ":\n" + Files.readString(output(folder)));
+                    command[0] + " exited with " + exitCode + ":\n" + Files.readString(output(folder)));
         }
     }
 
@@ -162,7 +165,7 @@ public final class PostgresqlServer implements AutoCloseable {
     }
 
     private boolean isReady() {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (process.isAlive() && System.nanoTime() - deadlineNanos < 0) {
             try {
                 connect(ADMINISTRATOR, "postgres").close();
@@ -174,12 +177,12 @@ public final class PostgresqlServer implements AutoCloseable {
         return false;
     }
 
-    /** Where the server listens: {@code host:port}. */
+    /** Returns the server's {@code host:port}. */
     public String address() {
         return "127.0.0.1:" + port;
     }
 
-    /** A connection to {@code database}, as the nodes have it. */
+    /** Connects to {@code database} as the nodes' user. */
     public Connection connect(String database) throws SQLException {
         return connect(USER, database);
     }
@@ -188,13 +191,13 @@ public final class PostgresqlServer implements AutoCloseable {
         return DriverManager.getConnection("jdbc:postgresql://" + address() + "/" + database, user, PASSWORD);
     }
 
-    /** Makes an empty database. */
+    /** Creates an empty database. */
     public void createDatabase(String name) throws IOException, InterruptedException {
         administer(COMMANDS.lineWith("createdb").replace(DATABASE_OF_THE_PAGE, name), "");
     }
 
     private void administer(String command, String input) throws IOException, InterruptedException {
-        // Without a terminal of its own it takes a password from its standard input.
+        // Without a controlling terminal, the command reads the password from standard input.
         ProcessBuilder builder = new ProcessBuilder("setsid", "--wait", "sh", "-c", command).redirectErrorStream(true);
         builder.environment()
                 .putAll(Map.of(
@@ -210,15 +213,15 @@ public final class PostgresqlServer implements AutoCloseable {
         try (OutputStream typed = administration.getOutputStream()) {
             typed.write(input.getBytes(StandardCharsets.UTF_8));
         }
-        String said = new String(administration.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String printed = new String(administration.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (administration.waitFor() != 0) {
-            throw new IllegalStateException(command + " ended with " + administration.exitValue() + ":\n" + said);
+            throw new IllegalStateException(command + " exited with " + administration.exitValue() + ":\n" + printed);
         }
     }
 
     @Override
     public void close() throws IOException {
-        end();
+        stop();
         Runtime.getRuntime().removeShutdownHook(hook);
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -227,10 +230,10 @@ public final class PostgresqlServer implements AutoCloseable {
         }
     }
 
-    private void end() {
+    private void stop() {
         process.destroy();
         try {
-            if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         } catch (InterruptedException e) {

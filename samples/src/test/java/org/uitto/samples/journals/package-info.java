@@ -1,4 +1,4 @@
-/** The log in journals other than the embedded one, by the files of {@code config/} alone. */
+/** Tests of the Raft log in other journal plugins, configured only by the files in {@code config/}. */
 @NullMarked
 package org.uitto.samples.journals;
 

@@ -136,7 +136,7 @@ class CompleteImportTest {
 
         assertEquals(321, add("open", 0));
         assertEquals(1, outcome.entities());
-        assertLeftOut(outcome, "used", "has persisted events of its own since event 1");
+        assertSkipped(outcome, "used", "has persisted events of its own since event 1");
     }
 
     @Test
@@ -146,14 +146,14 @@ class CompleteImportTest {
         persist("no-snapshot", NO_SNAPSHOT, 1L);
         delete("no-snapshot", 1);
 
-        assertLeftOut(get(adapted().run()), "anna", "uitto upgrade");
+        assertSkipped(get(adapted().run()), "anna", "uitto upgrade");
         upgrade();
         ImportOutcome plain = get(tills().run());
-        assertLeftOut(plain, "anna", "withSnapshotAdapter");
-        assertLeftOut(plain, "no-snapshot", "jdbc-snapshot-store has no snapshot");
-        assertLeftOut(get(tills().translatingSnapshots(stored -> "text").run()), "anna", "is a java.lang.String");
-        assertLeftOut(get(adapted().translating(List::of).run()), "anna", "translatingSnapshots");
-        assertLeftOut(
+        assertSkipped(plain, "anna", "withSnapshotAdapter");
+        assertSkipped(plain, "no-snapshot", "jdbc-snapshot-store has no snapshot");
+        assertSkipped(get(tills().translatingSnapshots(stored -> "text").run()), "anna", "is a java.lang.String");
+        assertSkipped(get(adapted().translating(List::of).run()), "anna", "translatingSnapshots");
+        assertSkipped(
                 get(adapted()
                         .withSnapshotStore("pekko.persistence.no-snapshot-store")
                         .run()),
@@ -166,7 +166,7 @@ class CompleteImportTest {
     void appliesTypedEventAdapterAndRefusesToSkipIt() throws Exception {
         persist(new FormerTill(persistenceId("anna"), "euros", NO_SNAPSHOT), List.of(3L));
 
-        assertLeftOut(get(tills().run()), "anna", "with manifest \"euros\"");
+        assertSkipped(get(tills().run()), "anna", "with manifest \"euros\"");
         assertEquals(0, add("anna", 0));
 
         assertTrue(get(adapted().run()).isComplete());
@@ -231,7 +231,7 @@ class CompleteImportTest {
         return entities.withEventAdapter(old.eventAdapter()).withSnapshotAdapter(old.snapshotAdapter());
     }
 
-    private void assertLeftOut(ImportOutcome outcome, String id, String reason) {
+    private void assertSkipped(ImportOutcome outcome, String id, String reason) {
         assertFalse(outcome.isComplete());
         assertTrue(outcome.reasons().getOrDefault(persistenceId(id), "").contains(reason), outcome.reasons()::toString);
     }

@@ -10,12 +10,12 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.uitto.samples.accounts.Account;
 
-/** An account as it was with Pekko Persistence. It stops after each command. */
+/** The account as a Pekko Persistence behavior, before the migration. It stops after each command. */
 final class FormerAccount extends EventSourcedBehavior<FormerAccount.Pay, Object, Long> {
-    /** Pays money in and out, an event each. */
+    /** Deposits and withdraws, with one event per amount. */
     record Pay(List<Long> amounts, ActorRef<Done> replyTo) {}
 
-    /** What was written when money came in, before there was {@link Account.Paid}. */
+    /** The deposit event from before {@link Account.Paid} existed. */
     record Deposited(long amount) implements Serializable {}
 
     FormerAccount(String id) {

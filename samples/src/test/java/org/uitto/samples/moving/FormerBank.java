@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The application from before: accounts with their events in an H2 database. */
+/** The application before the migration: accounts with their events in an H2 database. */
 final class FormerBank implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -34,7 +34,7 @@ final class FormerBank implements AutoCloseable {
                         .resolve());
     }
 
-    /** What any system needs to read its journal in {@code folder}. */
+    /** Returns the settings for reading the journal in {@code folder}. */
     static Config journal(Path folder) {
         return ConfigFactory.parseString("""
                         # Several actor systems share the file. Stopping one interrupts its threads, which closes H2's ordinary file channel.
@@ -48,7 +48,7 @@ final class FormerBank implements AutoCloseable {
                 .resolve();
     }
 
-    /** Pays money into an account and out of it, an event each. */
+    /** Deposits to and withdraws from an account, with one event per amount. */
     CompletionStage<Done> pay(String id, List<Long> amounts) {
         return AskPattern.<SpawnProtocol.Command, ActorRef<FormerAccount.Pay>>ask(
                         system,

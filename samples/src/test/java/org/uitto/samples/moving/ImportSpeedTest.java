@@ -25,20 +25,20 @@ import org.uitto.samples.LongTimeoutClient;
 import org.uitto.samples.accounts.Account;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** How long it takes to bring many small accounts to three nodes, and how long to find that nothing is new. */
+/** Measures the import of many small accounts into three nodes, and a second run that finds nothing new. */
 @Tag("long")
 @Timeout(1_800)
 class ImportSpeedTest {
     private static final int ACCOUNTS = Integer.getInteger("uitto.import.accounts", 5_000);
 
-    /** Each is written as it is now, and needs no translation. */
+    /** Withdrawals are stored in the current format and need no translation. */
     private static final List<Long> PAYMENTS = List.of(-1L, -2L, -3L);
 
     @TempDir
     private Path folder = Path.of("");
 
     @Test
-    void manySmallAccountsAreBroughtAtOnce() throws Exception {
+    void importsManySmallAccounts() throws Exception {
         try (FormerBank former = new FormerBank(folder);
                 LocalCluster cluster = LocalCluster.create(SampleActor.ACCOUNTS)) {
             cluster.startAll();
@@ -63,7 +63,7 @@ class ImportSpeedTest {
         }
     }
 
-    /** So many actors would take long. */
+    /** Copies the rows in SQL: running an actor per account would be slow. */
     private void copyFirstAccount() throws SQLException {
         try (Connection connection =
                         DriverManager.getConnection("jdbc:h2:file:retry:" + folder.resolve("former"), "uitto", "");
@@ -79,10 +79,10 @@ class ImportSpeedTest {
     }
 
     private static ImportOutcome timed(String what, EntityImport accounts) throws Exception {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         ImportOutcome outcome = accounts.run().toCompletableFuture().get(25, TimeUnit.MINUTES);
         System.out.println("Import, " + what + ": " + outcome + " in "
-                + Duration.ofNanos(System.nanoTime() - began).toMillis() + " ms");
+                + Duration.ofNanos(System.nanoTime() - startNanos).toMillis() + " ms");
         return outcome;
     }
 }

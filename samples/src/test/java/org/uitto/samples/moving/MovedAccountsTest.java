@@ -31,7 +31,10 @@ import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.docs.OneNode;
 import org.uitto.samples.moving.FormerAccount.Deposited;
 
-/** What docs/guide/importing-events.md says, with a journal in H2 that an application with Pekko Persistence writes meanwhile. */
+/**
+ * The procedure of docs/guide/importing-events.md, with an H2 journal to which a Pekko Persistence application is still
+ * writing.
+ */
 @Timeout(300)
 class MovedAccountsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -78,7 +81,7 @@ class MovedAccountsTest {
     }
 
     @Test
-    void accountsGoOnWhereTheyWere() throws Exception {
+    void importedAccountsKeepTheirBalances() throws Exception {
         get(former.pay("anna", List.of(100L, -30L)));
         get(former.pay("bert", List.of(5L)));
 
@@ -98,10 +101,10 @@ class MovedAccountsTest {
         assertEquals(new ImportOutcome(3, 0, 0, Map.of()), get(accounts.finish()));
     }
 
-    /** The process that brings them ends in the middle, and another one goes on. */
+    /** The importing process stops midway, and another one completes the import. */
     @Tag("thorough")
     @Test
-    void whatAnInterruptedImportHasLeftTheNextOneBrings() throws Exception {
+    void resumesAnInterruptedImport() throws Exception {
         List<Long> payments = Collections.nCopies(200, -1L); // Their events need no translation.
         for (int i = 0; i < MANY; i++) {
             get(former.pay("account-" + i, payments));

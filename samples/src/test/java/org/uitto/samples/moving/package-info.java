@@ -1,4 +1,7 @@
-/** Accounts of Pekko Cluster Sharding, written by real persistent actors into a real database, move to Uitto; docs/guide/importing-events.md shows how. */
+/**
+ * Tests that migrate Pekko Cluster Sharding entities, written by real persistent actors to a real database, to Uitto.
+ * See docs/guide/importing-events.md.
+ */
 @NullMarked
 package org.uitto.samples.moving;
 

@@ -4,19 +4,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What a harness that measures several systems may ask of each. */
+/** The interface through which a benchmark harness drives each system that it compares. */
 interface Peer {
-    /** A cluster of nodes that have an address each, and a folder in {@code folder}. */
+    /** The nodes of a cluster, each with an address and a subfolder of {@code folder}. */
     record Spec(List<String> addresses, Path folder) {
         int nodes() {
             return addresses.size();
         }
 
-        /** One of the ports of a node, so many behind its first. */
-        String address(int node, int further) {
+        /** Returns the address of a node with {@code offset} added to its port. */
+        String address(int node, int offset) {
             String first = addresses.get(node);
             int port = first.lastIndexOf(':') + 1;
-            return first.substring(0, port) + (Integer.parseInt(first.substring(port)) + further);
+            return first.substring(0, port) + (Integer.parseInt(first.substring(port)) + offset);
         }
 
         Path nodeDir(int node) {
@@ -24,7 +24,7 @@ interface Peer {
         }
     }
 
-    /** Whoever sends commands. */
+    /** A client that sends commands. */
     interface Client extends AutoCloseable {
         CompletableFuture<?> submit(byte[] command);
 

@@ -3,7 +3,7 @@ package org.uitto.samples.peers;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** Uitto in a harness that measures several systems. */
+/** Uitto's adapter for a harness that benchmarks several systems. */
 public final class UittoPeer implements Peer {
     @Override
     public String name() {

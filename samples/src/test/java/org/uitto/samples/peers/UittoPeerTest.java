@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** A harness gets what it needs; here of a node that runs for as long as the test's process does. */
+/** The benchmark adapter, with a node that runs until the test's process exits. */
 class UittoPeerTest {
     @Timeout(120)
     @Test

@@ -24,8 +24,9 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Measures this service beside Debian's Redis with {@code appendfsync always}, in turns on one machine: one node and three, against a Redis
- * by itself and one with a replica. A program, see the profile {@code versus} of this module.
+ * Benchmarks this service against Debian's Redis with {@code appendfsync always}, in alternating turns on one machine:
+ * one node and three nodes, against a standalone Redis and one with a replica. Run it with this module's Maven profile
+ * {@code versus}.
  */
 final class BesideRedis implements AutoCloseable {
     static final int CONNECTIONS = 256;
@@ -51,7 +52,7 @@ final class BesideRedis implements AutoCloseable {
 
     record Turn(double perSecond, double p99Millis) {}
 
-    /** @param ports of its nodes, of which one is the master */
+    /** @param ports the ports of its nodes, one of which is the master */
     private record Contender(String name, List<Integer> ports, boolean isWaiting, Map<Load, List<Turn>> turns) {
         Contender(String name, List<Integer> ports, boolean isWaiting) {
             this(name, ports, isWaiting, new LinkedHashMap<>());
@@ -66,7 +67,7 @@ final class BesideRedis implements AutoCloseable {
 
     private BesideRedis() throws IOException {}
 
-    /** Arguments: rounds in which Uitto's nodes warm up, of half a minute each; rounds that are measured, of 40 s. */
+    /** Arguments: warm-up rounds for Uitto's nodes (30 s each), measured rounds (40 s each). */
     public static void main(String[] arguments) throws Exception {
         try (BesideRedis bench = new BesideRedis()) {
             bench.run(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
@@ -90,7 +91,7 @@ final class BesideRedis implements AutoCloseable {
                 }
             }
         }
-        System.out.println("medians of commands a second (p99 in ms) | "
+        System.out.println("median commands/s (p99 in ms) | "
                 + LOADS.stream().map(Load::toString).collect(Collectors.joining(" | ")));
         for (Contender each : all) {
             System.out.println(each.name + " | "
@@ -132,17 +133,17 @@ final class BesideRedis implements AutoCloseable {
                         : benchmark(port, load, (long) (expected * TURN.toSeconds())));
     }
 
-    /** Waits until there is one, and deletes its stream. */
+    /** Waits for a master, deletes its stream and returns its port. */
     private static int emptiedMaster(Contender contender) throws InterruptedException {
         while (true) {
             for (int port : contender.ports) {
                 try (Jedis client = new Jedis(EmbeddedRedis.LOOPBACK, port)) {
-                    client.del(STREAM); // Any node takes it while none knows who leads.
+                    client.del(STREAM); // Any node accepts this while the leader is unknown.
                     if (client.info("replication").contains("role:master")) {
                         return port;
                     }
                 } catch (JedisException e) {
-                    TimeUnit.MILLISECONDS.sleep(20); // It does not lead, or is yet to start.
+                    TimeUnit.MILLISECONDS.sleep(20); // The node is not the leader, or has not started yet.
                 }
             }
         }
@@ -155,11 +156,11 @@ final class BesideRedis implements AutoCloseable {
         command.addAll(load.command);
         Process benchmark =
                 new ProcessBuilder(command).redirectErrorStream(true).start();
-        List<String> said = benchmark.inputReader(UTF_8).lines().toList();
+        List<String> output = benchmark.inputReader(UTF_8).lines().toList();
         if (benchmark.waitFor() != 0) {
-            throw new IOException(command + " has failed: " + said);
+            throw new IOException(command + " has failed: " + output);
         }
-        String[] figures = said.get(said.size() - 1).replace("\"", "").split(",", -1);
+        String[] figures = output.get(output.size() - 1).replace("\"", "").split(",", -1);
         return new Turn(Double.parseDouble(figures[1]), Double.parseDouble(figures[6]));
     }
 

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What ioredis, a client from npm, gets from an embedded node. */
+/** The ioredis client from npm against an embedded node. */
 @Timeout(120)
 @Tag("thorough")
 class IoredisTest {
-    /** Starts one of the scripts beside this class; a test that can't have it is skipped. */
+    /** Starts a script from this class's resources. Skips the test if ioredis is not installed. */
     static Process start(String script, List<String> arguments) throws Exception {
-        assumeTrue(isThere(), "Needs Node.js, and npm's package ioredis in a folder that NODE_PATH names");
+        assumeTrue(isInstalled(), "Needs Node.js, and npm's package ioredis in a folder that NODE_PATH names");
         List<String> command = new ArrayList<>(List.of("node"));
         command.add(Path.of(Objects.requireNonNull(IoredisTest.class.getResource(script))
                         .toURI())
@@ -29,7 +29,7 @@ class IoredisTest {
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    private static boolean isThere() throws InterruptedException {
+    private static boolean isInstalled() throws InterruptedException {
         try {
             return new ProcessBuilder("node", "-e", "require('ioredis')")
                             .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -37,12 +37,12 @@ class IoredisTest {
                             .waitFor()
                     == 0;
         } catch (IOException e) {
-            return false; // There is no such program.
+            return false; // Node.js is not installed.
         }
     }
 
     @Test
-    void findsWhatItExpectsOfRedis(@TempDir Path folder) throws Exception {
+    void runsTheCommonClientOperations(@TempDir Path folder) throws Exception {
         try (EmbeddedRedis redis = EmbeddedRedis.start(folder)) {
             Process client =
                     start("client.js", List.of(String.valueOf(redis.uri().getPort())));

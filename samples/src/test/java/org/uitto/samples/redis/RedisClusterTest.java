@@ -34,7 +34,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** What clients of a Redis Cluster notice of a leader that is killed: nothing but the time it takes. */
+/** A failover is invisible to Redis Cluster clients, apart from the delay. */
 @Timeout(300)
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -44,7 +44,7 @@ class RedisClusterTest {
 
     LocalCluster cluster;
 
-    /** Over how many groups the keys are spread. */
+    /** Returns the number of groups over which the keys are sharded. */
     int groups() {
         return 1;
     }
@@ -58,7 +58,7 @@ class RedisClusterTest {
                 """.formatted(groups()), List.of()));
         cluster.startAll();
         for (String node : LocalCluster.NODES) {
-            awaitAnswer(node);
+            awaitLeader(node);
         }
     }
 
@@ -71,8 +71,11 @@ class RedisClusterTest {
         return HostAndPort.from(cluster.redis(node));
     }
 
-    /** Who leads the first group, as {@code node} says; it answers once there is a leader. */
-    private String awaitAnswer(String node) {
+    /**
+     * Waits until {@code node} replies, which it does once there is a leader, and returns the leader of the first
+     * group.
+     */
+    private String awaitLeader(String node) {
         while (true) {
             try (Jedis client = new Jedis(addressOf(node))) {
                 client.dbSize();
@@ -86,16 +89,19 @@ class RedisClusterTest {
                         .findFirst()
                         .orElseThrow();
             } catch (JedisException e) {
-                LockSupport.parkNanos(100_000_000); // It is yet to start.
+                LockSupport.parkNanos(100_000_000); // The node has not started yet.
             }
         }
     }
 
-    /** Once all are there: else those that are left may have to wait for one that still starts. */
-    private void loseTheLeader() {
+    /**
+     * Kills and restarts the leader. It first waits for all nodes, or the survivors might have to wait for one that is
+     * still starting.
+     */
+    private void killAndRestartLeader() {
         String leader = "";
         for (String node : LocalCluster.NODES) {
-            leader = awaitAnswer(node);
+            leader = awaitLeader(node);
         }
         cluster.kill(leader);
         cluster.start(leader);
@@ -110,11 +116,11 @@ class RedisClusterTest {
     }
 
     @Test
-    void jedisGoesOnWithTheNextLeader() {
+    void jedisSurvivesAFailover() {
         try (RedisClusterClient client = client()) {
             for (int i = 0; i < WRITES; i++) {
                 if (i == WRITES / 2) {
-                    loseTheLeader();
+                    killAndRestartLeader();
                 }
                 client.set("jedis-" + i, "value-" + i);
             }
@@ -126,30 +132,30 @@ class RedisClusterTest {
     }
 
     @Test
-    void ioredisGoesOnWithTheNextLeader() throws Exception {
+    void ioredisSurvivesAFailover() throws Exception {
         Process client = IoredisTest.start(
                 "cluster.js", LocalCluster.NODES.stream().map(cluster::redis).toList());
-        try (BufferedReader said = client.inputReader(UTF_8)) {
-            assertEquals("half is written", said.readLine());
-            loseTheLeader();
+        try (BufferedReader output = client.inputReader(UTF_8)) {
+            assertEquals("half is written", output.readLine());
+            killAndRestartLeader();
             client.getOutputStream().close();
 
             assertEquals(
                     List.of("60 of 60 keys are there", "jobs: 60, pending: 0"),
-                    said.lines().toList());
+                    output.lines().toList());
         } finally {
             client.destroyForcibly();
         }
     }
 
     @Test
-    void whoWaitsIsServedByTheNextLeader() throws Exception {
+    void theNextLeaderServesABlockedClient() throws Exception {
         ActorSystem<Void> operator = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         try (RedisClusterClient worker = client();
                 RedisClusterClient client = client()) {
             CompletableFuture<List<String>> job =
                     CompletableFuture.supplyAsync(() -> worker.blpop(0, "jobs"), task -> new Thread(task).start());
-            while (LocalCluster.NODES.stream().noneMatch(this::hasSomebodyWaiting)) {
+            while (LocalCluster.NODES.stream().noneMatch(this::hasBlockedClient)) {
                 LockSupport.parkNanos(50_000_000);
             }
 
@@ -169,16 +175,16 @@ class RedisClusterTest {
         }
     }
 
-    private boolean hasSomebodyWaiting(String node) {
+    private boolean hasBlockedClient(String node) {
         try (Jedis client = new Jedis(addressOf(node))) {
             return client.info("clients").contains("blocked_clients:1");
         } catch (JedisException e) {
-            return false; // It is yet to start again.
+            return false; // The node has not restarted yet.
         }
     }
 
     @Test
-    void lettuceGoesOnWithTheNextLeader() {
+    void lettuceSurvivesAFailover() {
         var client = io.lettuce.core.cluster.RedisClusterClient.create(LocalCluster.NODES.stream()
                 .map(node -> RedisURI.create("redis://" + cluster.redis(node)))
                 .toList());
@@ -192,7 +198,7 @@ class RedisClusterTest {
             assertEquals("OK", commands.set("lock", "mine", SetArgs.Builder.nx().px(600_000)));
             for (int i = 0; i < WRITES; i++) {
                 if (i == WRITES / 2) {
-                    loseTheLeader();
+                    killAndRestartLeader();
                 }
                 commands.set("lettuce-" + i, "value-" + i);
             }
@@ -200,7 +206,7 @@ class RedisClusterTest {
             for (int i = 0; i < WRITES; i++) {
                 assertEquals("value-" + i, commands.get("lettuce-" + i));
             }
-            assertTrue(commands.pttl("lock") > 0, "a lock is held also when its leader is lost");
+            assertTrue(commands.pttl("lock") > 0, "a lock survives a failover");
         } finally {
             client.shutdown(Duration.ZERO, Duration.ofSeconds(5));
         }

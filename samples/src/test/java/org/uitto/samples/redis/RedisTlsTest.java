@@ -15,13 +15,13 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.SslOptions;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
-/** Who gets in where clients must speak TLS and show a certificate. */
+/** Client authentication with mutual TLS. */
 @Timeout(120)
 class RedisTlsTest {
     private static final char[] PASSWORD = "secret".toCharArray();
 
     @Test
-    void letsInOnlyWhoShowsACertificate(@TempDir Path folder) throws Exception {
+    void acceptsOnlyClientsWithACertificate(@TempDir Path folder) throws Exception {
         ClientCertificates certificates = ClientCertificates.make(folder);
         var tls = ConfigFactory.parseMap(certificates.settings("uitto-redis"));
         String large = "x".repeat(200_000);
@@ -31,8 +31,8 @@ class RedisTlsTest {
                     .trustStoreType("PKCS12")
                     .truststore(folder.resolve("trust.p12").toFile(), PASSWORD);
             assertThrows(JedisConnectionException.class, () -> {
-                try (Jedis stranger = client(redis, options.build())) {
-                    stranger.get("large");
+                try (Jedis unauthenticated = client(redis, options.build())) {
+                    unauthenticated.get("large");
                 }
             });
             options.keyStoreType("PKCS12").keystore(folder.resolve("client.p12").toFile(), PASSWORD);

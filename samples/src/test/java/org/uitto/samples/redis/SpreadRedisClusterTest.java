@@ -14,7 +14,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** The same where the keys are in three groups, and each node leads one. */
+/** Runs the tests of {@link RedisClusterTest} with three groups, each led by a different node. */
 @Tag("long")
 class SpreadRedisClusterTest extends RedisClusterTest {
     @Override
@@ -29,7 +29,7 @@ class SpreadRedisClusterTest extends RedisClusterTest {
         try (RedisClusterClient client = client()) {
             keys.forEach(key -> client.set(key, "value"));
         }
-        while (!LocalCluster.NODES.stream().allMatch(this::leadsItsOwnGroupAlone)) {
+        while (!LocalCluster.NODES.stream().allMatch(this::leadsOnlyItsOwnGroup)) {
             TimeUnit.MILLISECONDS.sleep(100);
         }
 
@@ -43,14 +43,14 @@ class SpreadRedisClusterTest extends RedisClusterTest {
         assertEquals(keys, found.stream().sorted().toList());
     }
 
-    private boolean leadsItsOwnGroupAlone(String node) {
+    private boolean leadsOnlyItsOwnGroup(String node) {
         Slots slots = new Slots(groups());
         int group = LocalCluster.NODES.indexOf(node);
         String own = " connected " + slots.first(group) + "-" + slots.last(group);
         try (Jedis client = new Jedis(addressOf(node))) {
             return client.clusterNodes().lines().anyMatch(line -> line.contains("myself") && line.endsWith(own));
         } catch (JedisException e) {
-            return false; // It is yet to start again.
+            return false; // The node has not restarted yet.
         }
     }
 }

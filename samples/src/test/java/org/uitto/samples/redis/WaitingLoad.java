@@ -16,12 +16,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.HdrHistogram.Histogram;
 
 /**
- * What {@code redis-benchmark} does, with a {@code WAIT 1 0} behind each pipeline, which it can't send: one thread, and on each connection
- * one pipeline at a time.
+ * A load generator like {@code redis-benchmark} that appends {@code WAIT 1 0} to each pipeline, which that tool cannot
+ * do. It uses one thread and has one pipeline in flight per connection.
  */
 final class WaitingLoad {
-    /** When a connection has sent its pipeline, and whether the line that is coming is the reply to {@code WAIT}. */
-    private static final class Line {
+    /** The state of a connection: when its pipeline was sent, and the type byte of the reply line being read. */
+    private static final class ConnectionState {
         long sentNanos;
         byte kind;
     }
@@ -31,7 +31,7 @@ final class WaitingLoad {
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(64 * 1024);
     private final Histogram nanos = new Histogram(3);
 
-    /** @param command in which {@link BesideRedis#RANDOM} stands for a number */
+    /** @param command the command, in which {@link BesideRedis#RANDOM} is replaced by a random number */
     WaitingLoad(List<String> command, int pipeline) {
         this.command = command;
         this.pipeline = pipeline;
@@ -43,7 +43,7 @@ final class WaitingLoad {
                 SocketChannel connection =
                         SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
                 connection.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
-                connection.register(selector, SelectionKey.OP_READ, new Line());
+                connection.register(selector, SelectionKey.OP_READ, new ConnectionState());
             }
             long endNanos = System.nanoTime() + lasting.toNanos();
             for (SelectionKey key : selector.keys()) {
@@ -84,15 +84,15 @@ final class WaitingLoad {
         buffer.clear()
                 .put(text.append("WAIT 1 0\r\n").toString().getBytes(US_ASCII))
                 .flip();
-        ((Line) key.attachment()).sentNanos = System.nanoTime();
+        ((ConnectionState) key.attachment()).sentNanos = System.nanoTime();
         while (buffer.hasRemaining()) {
             ((SocketChannel) key.channel()).write(buffer);
         }
     }
 
-    /** Of all replies only that to {@code WAIT} is a number. */
+    /** The reply to {@code WAIT} is the only integer reply. */
     private void read(SelectionKey key) throws IOException {
-        Line line = (Line) key.attachment();
+        ConnectionState line = (ConnectionState) key.attachment();
         if (((SocketChannel) key.channel()).read(buffer.clear()) < 0) {
             throw new IOException("The server has closed a connection");
         }

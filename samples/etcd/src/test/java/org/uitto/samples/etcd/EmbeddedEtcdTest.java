@@ -33,13 +33,13 @@ import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** An etcd in a test's own process; docs/services/etcd.md shows the first. */
+/** The etcd service embedded in a test's process. docs/services/etcd.md quotes the first test. */
 @Timeout(120)
 class EmbeddedEtcdTest {
     private static final ByteSequence KEY = ByteSequence.from("colour", UTF_8);
 
     @Test
-    void holdsWhatItWasToldAlsoWhenItStartsAgain(@TempDir Path folder) throws Exception {
+    void keepsItsDataAcrossARestart(@TempDir Path folder) throws Exception {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(folder);
                 Client client = Client.builder().endpoints(etcd.endpoint()).build()) {
             client.getKVClient().put(KEY, ByteSequence.from("blue", UTF_8)).get();
@@ -77,15 +77,15 @@ class EmbeddedEtcdTest {
 
     @Test
     @Tag("thorough")
-    void endsWhenItsDiskIsGone(@TempDir Path folder) throws Exception {
+    void terminatesWhenItsDiskIsGone(@TempDir Path folder) throws Exception {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(folder);
                 Client client = Client.builder().endpoints(etcd.endpoint()).build()) {
             ByteSequence much = ByteSequence.from(new byte[1024 * 1024]);
             Files.move(folder.resolve("journal"), folder.resolve("elsewhere"));
-            Files.createFile(folder.resolve("journal")); // So that it can't be made again.
+            Files.createFile(folder.resolve("journal")); // Prevents the directory from being recreated.
 
             CompletableFuture<Done> ended = etcd.system().getWhenTerminated().toCompletableFuture();
-            while (!ended.isDone()) { // Until the file that is open is full.
+            while (!ended.isDone()) { // Writes until the open segment is full.
                 CompletableFuture.anyOf(ended, client.getKVClient().put(KEY, much))
                         .exceptionally(failure -> null)
                         .get();
@@ -118,7 +118,7 @@ class EmbeddedEtcdTest {
         "uitto-etcd.addresses.default, \"127.0.0.1:65536\"",
         "uitto-etcd.addresses.other, 2379"
     })
-    void refusesWhatItCannotBeToldBeforeItTouchesTheData(String path, String value, @TempDir Path folder) {
+    void rejectsInvalidSettingsBeforeItTouchesTheData(String path, String value, @TempDir Path folder) {
         var settings = EmbeddedEtcd.single(folder).withValue(path, ConfigValueFactory.fromAnyRef(value));
 
         SettingsRefused refused = assertThrows(
@@ -129,7 +129,7 @@ class EmbeddedEtcdTest {
     }
 
     @Test
-    void saysWhatIsMissingOnANodeWithoutAnAddress(@TempDir Path folder) {
+    void reportsAMissingAddressSetting(@TempDir Path folder) {
         ActorSystem<Void> system = ActorSystem.create(
                 Behaviors.empty(), "none", EmbeddedEtcd.single(folder).resolve());
         try {
@@ -142,7 +142,7 @@ class EmbeddedEtcdTest {
     }
 
     @Test
-    void tellsClientsTheAddressOfItsSettings(@TempDir Path folder) throws Exception {
+    void advertisesTheConfiguredAddress(@TempDir Path folder) throws Exception {
         var settings = EmbeddedEtcd.single(folder)
                 .withValue("uitto-etcd.addresses.default", ConfigValueFactory.fromAnyRef("etcd.example:2379"));
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class EtcdServerTest {
     @Test
-    void answersSmallQuestionsWhileLargeOnesTakeTheirTime() {
+    void slowRequestsDoNotBlockFastOnes() {
         Executor executor = EtcdServer.newExecutor();
         CountDownLatch end = new CountDownLatch(1);
         for (int i = 0; i < 15; i++) {

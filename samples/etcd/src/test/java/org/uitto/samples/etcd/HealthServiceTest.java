@@ -23,7 +23,7 @@ class HealthServiceTest {
     }
 
     @Test
-    void answersProbesOfGrpc(@TempDir Path folder) {
+    void answersGrpcHealthChecks(@TempDir Path folder) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(folder)) {
             ManagedChannel channel = NettyChannelBuilder.forAddress(
                             etcd.endpoint().getHost(), etcd.endpoint().getPort())

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What jetcd, a client of etcd, gets from an embedded node. */
+/** The jetcd client against an embedded node. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
@@ -59,7 +59,7 @@ class JetcdTest {
     }
 
     @Test
-    void putsOnlyWhatNobodyElseHasPut() throws Exception {
+    void aTransactionPutsAKeyOnlyIfAbsent() throws Exception {
         KV kv = client.getKVClient();
 
         assertTrue(claim(kv, "claim", "ann").isSucceeded());
@@ -106,13 +106,13 @@ class JetcdTest {
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
         T next = queue.poll(60, TimeUnit.SECONDS);
         if (next == null) {
-            throw new AssertionError("Nothing more came");
+            throw new AssertionError("Timed out waiting for the next event");
         }
         return next;
     }
 
     @Test
-    void deletesWhatItsLeaseHeld() throws Exception {
+    void deletesKeysWhenTheirLeaseExpires() throws Exception {
         KV kv = client.getKVClient();
         long now = kv.get(bytes("leased")).get().getHeader().getRevision();
         WatchOption later = WatchOption.builder().withRevision(now + 1).build();
@@ -124,22 +124,22 @@ class JetcdTest {
                         later,
                         response -> response.getEvents()
                                 .forEach(event -> seen.add(event.getEventType().toString())))) {
-            putWithBriefLease(bytes("leased"));
+            putWithShortLease(bytes("leased"));
             assertEquals(List.of("PUT", "DELETE"), List.of(next(seen), next(seen)));
             assertFalse(watcher.isClosed());
         }
         assertEquals(0, kv.get(bytes("leased")).get().getCount());
     }
 
-    /** On a busy machine the lease may end before the key is there. */
-    private void putWithBriefLease(ByteSequence key) throws Exception {
-        boolean isThere = false;
-        while (!isThere) {
+    /** Retries, because on a busy machine the lease may expire before the put. */
+    private void putWithShortLease(ByteSequence key) throws Exception {
+        boolean isStored = false;
+        while (!isStored) {
             long lease = client.getLeaseClient().grant(2).get().getID();
             try {
                 PutOption leased = PutOption.builder().withLeaseId(lease).build();
                 client.getKVClient().put(key, bytes("1"), leased).get();
-                isThere = true;
+                isStored = true;
             } catch (ExecutionException e) {
                 assertTrue(String.valueOf(e.getMessage()).contains("requested lease not found"), e::toString);
             }
@@ -147,7 +147,7 @@ class JetcdTest {
     }
 
     @Test
-    void givesALockToOneAfterTheOther() throws Exception {
+    void grantsALockToOneClientAtATime() throws Exception {
         long ann = client.getLeaseClient().grant(60).get().getID();
         long bob = client.getLeaseClient().grant(60).get().getID();
 
@@ -162,7 +162,7 @@ class JetcdTest {
     }
 
     @Test
-    void givesALockToTheNextWhoIsStillThere() throws Exception {
+    void skipsALockWaiterWhoseLeaseWasRevoked() throws Exception {
         long ann = client.getLeaseClient().grant(60).get().getID();
         long bob = client.getLeaseClient().grant(60).get().getID();
         long cat = client.getLeaseClient().grant(60).get().getID();
@@ -191,7 +191,7 @@ class JetcdTest {
     }
 
     @Test
-    void electsWhoCameFirstAndThenTheNext() throws Exception {
+    void electsCandidatesInCampaignOrder() throws Exception {
         long ann = client.getLeaseClient().grant(60).get().getID();
         long bob = client.getLeaseClient().grant(60).get().getID();
         ByteSequence office = bytes("office");
@@ -201,7 +201,7 @@ class JetcdTest {
                 .campaign(office, ann, bytes("ann"))
                 .get()
                 .getLeader();
-        client.getElectionClient().observe(office, new Heard(seen));
+        client.getElectionClient().observe(office, new LeaderListener(seen));
         assertEquals("ann", next(seen));
         var campaign = client.getElectionClient().campaign(office, bob, bytes("bob"));
         client.getElectionClient().proclaim(elected, bytes("ann, again")).get();
@@ -216,13 +216,13 @@ class JetcdTest {
     }
 
     @Test
-    void tellsEachProclamationHoweverSoonTheNextComes() throws Exception {
+    void observersSeeEveryProclamation() throws Exception {
         long ann = client.getLeaseClient().grant(60).get().getID();
         ByteSequence office = bytes("busy office");
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         var election = client.getElectionClient();
         LeaderKey elected = election.campaign(office, ann, bytes("ann")).get().getLeader();
-        election.observe(office, new Heard(seen));
+        election.observe(office, new LeaderListener(seen));
         assertEquals("ann", next(seen));
 
         for (int i = 0; i < 50; i++) {
@@ -234,7 +234,7 @@ class JetcdTest {
         }
     }
 
-    private record Heard(BlockingQueue<String> seen) implements io.etcd.jetcd.Election.Listener {
+    private record LeaderListener(BlockingQueue<String> seen) implements io.etcd.jetcd.Election.Listener {
         @Override
         public void onNext(LeaderResponse response) {
             seen.add(response.getKv().getValue().toString());

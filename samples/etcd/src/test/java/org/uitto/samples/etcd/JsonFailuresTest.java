@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** What clients read of a failure: the texts are those that etcd 3.4 has sent. */
+/** The JSON form of errors. The expected texts were recorded from etcd 3.4. */
 class JsonFailuresTest {
     @Test
     void endsAStreamAsEtcdDoes() {

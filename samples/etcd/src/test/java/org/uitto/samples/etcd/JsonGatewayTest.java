@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients of JSON over HTTP get that do not stay until they are answered, or ask for nothing more. */
+/** The JSON gateway over raw HTTP connections, including pipelining and early disconnects. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
@@ -46,7 +46,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void answersOneRequestAfterTheOther() throws IOException {
+    void answersPipelinedRequestsInOrder() throws IOException {
         String get = "GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n";
         String health = "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n";
         String post = "POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: 14\r\n\r\n{\"key\":\"YQ==\"}";
@@ -54,12 +54,12 @@ class JsonGatewayTest {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), etcd.endpoint().getPort())) {
             socket.getOutputStream().write((get + health + post + last).getBytes(UTF_8));
-            String said = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
             assertTrue(
-                    said.matches(
+                    response.matches(
                             "(?s)HTTP/1.1 200 .*etcdserver.*HTTP/1.1 200 .*\\{\"health\":\"true\"}.*HTTP/1.1 200 .*header"
                                     + ".*HTTP/1.1 405 .*"),
-                    said);
+                    response);
         }
     }
 
@@ -73,48 +73,50 @@ class JsonGatewayTest {
     }
 
     @Test
-    void answersProbesOfKubernetes() throws IOException {
-        String said = get("/health?exclude=NOSPACE");
-        assertTrue(said.startsWith("HTTP/1.1 200 ") && said.endsWith("{\"health\":\"true\"}"), said);
+    void answersKubernetesProbes() throws IOException {
+        String response = get("/health?exclude=NOSPACE");
+        assertTrue(response.startsWith("HTTP/1.1 200 ") && response.endsWith("{\"health\":\"true\"}"), response);
     }
 
     @Test
     void hasMetricsUnderEtcdsNames() throws IOException {
-        String said = get("/metrics");
-        assertTrue(said.contains("\netcd_server_has_leader 1\n"), said);
-        assertTrue(said.contains("\netcd_mvcc_db_total_size_in_bytes "), said);
+        String response = get("/metrics");
+        assertTrue(response.contains("\netcd_server_has_leader 1\n"), response);
+        assertTrue(response.contains("\netcd_mvcc_db_total_size_in_bytes "), response);
     }
 
     @Test
-    void answersClientsThatKnowAnOlderEtcd() throws IOException {
-        String said = answer("/v3beta/kv/range", "{\"key\":\"YQ==\"}");
-        assertTrue(said.startsWith("HTTP/1.1 200 "), said);
+    void servesTheV3betaPrefix() throws IOException {
+        String response = answer("/v3beta/kv/range", "{\"key\":\"YQ==\"}");
+        assertTrue(response.startsWith("HTTP/1.1 200 "), response);
     }
 
     @Test
-    void takesSeveralWatchesInOneRequest() throws IOException {
+    void acceptsSeveralWatchesInOneRequest() throws IOException {
         String create = "{\"create_request\":{\"key\":\"YQ==\"}}";
         String cancel = "{\"cancel_request\":{\"watch_id\":\"%d\"}}";
-        String said = answer("/v3/watch", create + create + cancel.formatted(0) + cancel.formatted(1));
-        assertTrue(said.matches("(?s).*\"created\":true.*\"watch_id\":\"1\",\"created\":true.*"), said);
+        String response = answer("/v3/watch", create + create + cancel.formatted(0) + cancel.formatted(1));
+        assertTrue(response.matches("(?s).*\"created\":true.*\"watch_id\":\"1\",\"created\":true.*"), response);
     }
 
     @Test
-    void answersNoWebPage() throws IOException {
+    void rejectsRequestsWithAnOriginHeader() throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), etcd.endpoint().getPort())) {
             String get =
                     "GET /version HTTP/1.1\r\nHost: localhost\r\nOrigin: http://a.example\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(get.getBytes(UTF_8));
-            String said = new String(socket.getInputStream().readAllBytes(), UTF_8);
-            assertTrue(said.startsWith("HTTP/1.1 403 "), said);
+            String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            assertTrue(response.startsWith("HTTP/1.1 403 "), response);
         }
     }
 
     @Test
-    void takesWhoHasGoneOutOfTheLineForALock() throws IOException {
+    void removesADisconnectedClientFromTheLockQueue() throws IOException {
         String lock = "{\"name\":\"ZG9vcg==\"}"; // door
-        String waiting = "{\"key\":\"ZG9vci8=\",\"range_end\":\"ZG9vcjA=\",\"count_only\":true}"; // All below door/.
+        String waiting =
+                "{\"key\":\"ZG9vci8=\",\"range_end\":\"ZG9vcjA=\",\"count_only\":true}"; // All keys with the prefix
+        // door/.
         String held = answer("/v3/lock/lock", lock);
         assertTrue(held.contains("\"key\":\"ZG9vci"), held);
 

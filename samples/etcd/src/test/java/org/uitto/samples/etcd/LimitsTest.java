@@ -15,7 +15,7 @@ import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
 
-/** How much the store keeps. */
+/** The size limits of the store and its history. */
 class LimitsTest {
     private static final String VALUE = "x".repeat(100);
 
@@ -29,7 +29,7 @@ class LimitsTest {
     }
 
     @Test
-    void forgetsTheOldestRevisionsByItself() {
+    void compactsAutomaticallyByRevisionCount() {
         var store = store(new Limits(80, 1_000_000, 1_000_000));
         Store state = store.emptyState();
 
@@ -44,7 +44,7 @@ class LimitsTest {
     }
 
     @Test
-    void forgetsThemByTheirSizeToo() {
+    void compactsAutomaticallyByHistorySize() {
         var store = store(new Limits(1_000_000, 10_000, 1_000_000));
         Store state = store.emptyState();
 
@@ -57,7 +57,7 @@ class LimitsTest {
     }
 
     @Test
-    void hasRoomAgainOnceSomethingIsDeleted() {
+    void acceptsWritesAgainAfterADelete() {
         var store = store(new Limits(1, 1, 1_000));
         Store state = store.emptyState();
         for (int i = 0; i < 20; i++) {
@@ -79,7 +79,7 @@ class LimitsTest {
     }
 
     @Test
-    void countsWhatManySmallKeysTakeInMemory() {
+    void countsTheMemoryOverheadOfSmallKeys() {
         var store = store(new Limits(1, 1, 10_000));
         Store state = store.emptyState();
         for (int i = 0; i < 60; i++) {
@@ -92,7 +92,7 @@ class LimitsTest {
     }
 
     @Test
-    void takesNoMoreThanAQuarterOfTheMemory(@TempDir Path folder) {
+    void capsTheStoreAtAQuarterOfTheHeap(@TempDir Path folder) {
         Limits limits = EtcdSettings.of(EmbeddedEtcd.single(folder)
                         .withValue("uitto-etcd.store-bytes", ConfigValueFactory.fromAnyRef("1800 MiB"))
                         .resolve())
@@ -102,7 +102,7 @@ class LimitsTest {
     }
 
     @Test
-    void keepsWhatWatchersHaveYetToReadAlsoWhenItIsFull() {
+    void keepsTheHistoryWhenTheStoreIsFull() {
         var store = store(new Limits(100_000, 1_000_000, 1_000));
         Store state = store.emptyState();
         for (int i = 0; i < 20; i++) {

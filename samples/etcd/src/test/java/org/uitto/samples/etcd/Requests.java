@@ -9,7 +9,7 @@ import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
 import java.util.List;
 
-/** Requests of etcd's protocol, in short. */
+/** Short factories for etcd requests. */
 final class Requests {
     private Requests() {}
 
@@ -59,7 +59,7 @@ final class Requests {
         return RequestOp.newBuilder().setRequestTxn(request).build();
     }
 
-    /** One branch or the other, by how often {@code key} was put. */
+    /** Returns a transaction that branches on the version of {@code key}. */
     static TxnRequest ifVersion(String key, long version, List<RequestOp> then, List<RequestOp> otherwise) {
         return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()

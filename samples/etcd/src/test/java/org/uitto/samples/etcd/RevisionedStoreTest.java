@@ -40,12 +40,12 @@ class RevisionedStoreTest {
     private static ReplicatedTestKit<Command, Event, Store> busyStore() {
         return store().nodes(3)
                 .clients(3)
-                .commands((random, replyTo) -> draw(random, replyTo.narrow()))
+                .commands((random, replyTo) -> randomCommand(random, replyTo.narrow()))
                 .faults(Faults.random())
                 .diagramsIn(Path.of("target", "testkit"));
     }
 
-    private static Command draw(SeededRandom random, ActorRef<Answer> replyTo) {
+    private static Command randomCommand(SeededRandom random, ActorRef<Answer> replyTo) {
         if (random.chance(0.05)) {
             return new RevisionedStore.Compact(random.between(1, 12), replyTo);
         } else if (random.chance(0.2)) {
@@ -78,22 +78,22 @@ class RevisionedStoreTest {
     }
 
     @Test
-    void isWhatTheModelSaysWhateverGoesWrong() {
-        TestKitReport report = busyStore().seeds(1, 12).check(Models.of(new PlainModel()));
+    void matchesTheModelUnderFaults() {
+        TestKitReport report = busyStore().seeds(1, 12).check(Models.of(new ReferenceModel()));
 
         assertTrue(report.answeredCount() > 100, report::toString);
     }
 
     @Tag("long")
     @Test
-    void isWhatTheModelSaysInManyRuns() {
-        TestKitReport report = busyStore().seeds(100, 200).check(Models.of(new PlainModel()));
+    void matchesTheModelUnderManySeeds() {
+        TestKitReport report = busyStore().seeds(100, 200).check(Models.of(new ReferenceModel()));
 
         assertTrue(report.answeredCount() > 1_000, report::toString);
     }
 
     @Test
-    void endsNoLeaseBeforeItsTimeHoweverSoonTheNextTickComes() {
+    void neverExpiresALeaseEarly() {
         var store = Rehearsal.of(new RevisionedStore(AMPLE, state -> {}));
         Store state = store.handle(store.emptyState(), new RevisionedStore.Grant(7, 2, Rehearsal.asker()))
                 .state();
@@ -106,7 +106,7 @@ class RevisionedStoreTest {
     }
 
     @Test
-    void endsALeaseWithItsKeysButNotWhileItIsKeptAlive() {
+    void expiresALeaseAndItsKeysUnlessKeptAlive() {
         Store[] seen = {Store.EMPTY};
         ReplicatedTestKit.of(
                         RevisionedStore.NAME,

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches of a client that does not wait for answers before it goes on. */
+/** Watch requests from a client that does not wait for responses. */
 @Timeout(120)
 class WatchStreamTest {
     private static final long ID = 7;
 
-    /** Gathers what comes until the stream ends. */
-    private record Heard(List<WatchResponse> responses, CompletableFuture<List<WatchResponse>> all)
+    /** Collects responses until the stream ends. */
+    private record ResponseCollector(List<WatchResponse> responses, CompletableFuture<List<WatchResponse>> all)
             implements StreamObserver<WatchResponse> {
         @Override
         public void onNext(WatchResponse response) {
@@ -44,15 +44,16 @@ class WatchStreamTest {
     }
 
     @Test
-    void cancelsAWatchThatIsNotYetThere(@TempDir Path folder) throws Exception {
+    void cancelsAWatchThatIsStillBeingCreated(@TempDir Path folder) throws Exception {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(folder)) {
             ManagedChannel channel = NettyChannelBuilder.forAddress(
                             etcd.endpoint().getHost(), etcd.endpoint().getPort())
                     .usePlaintext()
                     .build();
-            Heard heard = new Heard(new CopyOnWriteArrayList<>(), new CompletableFuture<>());
+            ResponseCollector collector =
+                    new ResponseCollector(new CopyOnWriteArrayList<>(), new CompletableFuture<>());
 
-            StreamObserver<WatchRequest> requests = WatchGrpc.newStub(channel).watch(heard);
+            StreamObserver<WatchRequest> requests = WatchGrpc.newStub(channel).watch(collector);
             requests.onNext(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder()
                             .setKey(Requests.bytes("k"))
@@ -61,9 +62,9 @@ class WatchStreamTest {
             requests.onNext(WatchRequest.newBuilder()
                     .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(ID))
                     .build());
-            requests.onCompleted(); // It ends when no watch is left.
+            requests.onCompleted(); // The stream ends when no watch is left.
 
-            List<WatchResponse> all = heard.all().get();
+            List<WatchResponse> all = collector.all().get();
             assertEquals(2, all.size());
             assertTrue(all.get(0).getCreated());
             assertTrue(all.get(1).getCanceled());

@@ -35,11 +35,11 @@ import org.uitto.ReplicatedActor;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** What the keyed store answers, on a group of one node. */
+/** The replies of the keyed store, on a single-node group. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeyedStoreTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private Config settings = ConfigFactory.empty();
     private ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "unused");
@@ -83,7 +83,7 @@ class KeyedStoreTest {
     }
 
     @Test
-    void holdsWhatWasPut() {
+    void returnsTheLastValuePut() {
         assertEquals(Optional.empty(), get("k"));
 
         assertEquals(false, put("k", "one"));
@@ -94,7 +94,7 @@ class KeyedStoreTest {
     }
 
     @Test
-    void appendsToWhatIsThere() {
+    void appendsToTheExistingValue() {
         assertEquals(false, append("k", "a"));
         assertEquals(true, append("k", "b"));
 
@@ -136,7 +136,7 @@ class KeyedStoreTest {
     }
 
     @Test
-    void rejectsWhatIsTooLarge() {
+    void rejectsInvalidKeysAndOversizedValues() {
         String longest = "x".repeat(KeyedStore.MAX_VALUE_CHARACTERS);
         put("k".repeat(KeyedStore.MAX_KEY_CHARACTERS), longest);
 
@@ -150,9 +150,9 @@ class KeyedStoreTest {
     }
 
     @Test
-    void isThereAgainAfterARestartFromASnapshot() {
+    void recoversFromASnapshotAfterARestart() {
         String value = "x".repeat(KeyedStore.MAX_VALUE_CHARACTERS);
-        for (int i = 0; i < 64; i++) { // Twice what makes a snapshot due.
+        for (int i = 0; i < 64; i++) { // Twice the snapshot threshold.
             put("k" + i % 4, value);
         }
         append("last", "word");
@@ -167,7 +167,7 @@ class KeyedStoreTest {
     }
 
     @Test
-    void equalEntriesAreEqualBytesWhateverWasBefore() throws NotSerializableException {
+    void equalEntriesSerializeEquallyRegardlessOfHistory() throws NotSerializableException {
         Serialization serialization = SerializationExtension.get(system);
         Entries forwards = Entries.NONE;
         Entries backwards = Entries.NONE.with("gone", "soon");
@@ -188,7 +188,7 @@ class KeyedStoreTest {
     }
 
     @Test
-    void countsWhatItHolds() {
+    void countsEntriesAndCharacters() {
         Entries entries = Entries.NONE
                 .with("ab", "cde")
                 .with("ab", "c")
@@ -243,7 +243,7 @@ class KeyedStoreTest {
     }
 
     private <R> R ask(Function<ActorRef<R>, KeyedStore.Command> command) {
-        return AskPattern.<KeyedStore.Command, R>ask(store, command::apply, PATIENCE, system.scheduler())
+        return AskPattern.<KeyedStore.Command, R>ask(store, command::apply, TIMEOUT, system.scheduler())
                 .toCompletableFuture()
                 .join();
     }

@@ -32,13 +32,13 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** A Redis in a test's own process; docs/services/redis.md shows the first. */
+/** The Redis service embedded in a test's process. docs/services/redis.md quotes the first test. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
 class EmbeddedRedisTest {
-    /** For an answer: by default clients wait for 2 s, which a busy machine may take. */
-    private static final int PATIENCE_MILLIS = 60_000;
+    /** The clients' default of 2 s is too short for a busy machine. */
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private EmbeddedRedis redis;
 
@@ -62,12 +62,12 @@ class EmbeddedRedisTest {
 
     private Jedis client() {
         URI uri = redis.uri();
-        return new Jedis(URI.create("redis://:secret@" + uri.getHost() + ":" + uri.getPort()), PATIENCE_MILLIS);
+        return new Jedis(URI.create("redis://:secret@" + uri.getHost() + ":" + uri.getPort()), TIMEOUT_MILLIS);
     }
 
     @Test
-    @SuppressWarnings("HidingField") // As docs/services/redis.md has it.
-    void keepsWhatItWasToldWhenItStartsAgain(@TempDir Path folder) {
+    @SuppressWarnings("HidingField") // Matches the code in docs/services/redis.md.
+    void keepsItsDataAcrossARestart(@TempDir Path folder) {
         try (EmbeddedRedis redis = EmbeddedRedis.start(folder);
                 RedisClient client = RedisClient.create(redis.uri())) {
             client.set("colour", "blue");
@@ -93,7 +93,7 @@ class EmbeddedRedisTest {
     }
 
     @Test
-    void runsATransactionOnlyIfWhatItWatchesIsTheSame() {
+    void abortsATransactionIfAWatchedKeyChanged() {
         try (Jedis client = client();
                 Jedis other = client()) {
             client.set("stock", "1");
@@ -112,17 +112,17 @@ class EmbeddedRedisTest {
     }
 
     @Test
-    void bringsMessagesToThoseWhoListen() throws InterruptedException {
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    void deliversMessagesToSubscribers() throws InterruptedException {
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
         JedisPubSub listener = new JedisPubSub() {
             @Override
             public void onSubscribe(String channel, int count) {
-                heard.add("listens");
+                received.add("listens");
             }
 
             @Override
             public void onMessage(String channel, String message) {
-                heard.add(channel + ": " + message);
+                received.add(channel + ": " + message);
                 unsubscribe();
             }
         };
@@ -131,24 +131,24 @@ class EmbeddedRedisTest {
                 client.subscribe(listener, "news");
             }
         });
-        assertEquals("listens", heard.poll(30, TimeUnit.SECONDS));
+        assertEquals("listens", received.poll(30, TimeUnit.SECONDS));
 
         try (Jedis client = client()) {
             assertEquals(1, client.publish("news", "good"));
         }
 
-        assertEquals("news: good", heard.poll(30, TimeUnit.SECONDS));
+        assertEquals("news: good", received.poll(30, TimeUnit.SECONDS));
         listening.join();
     }
 
     @Test
-    void servesThoseWhoWaitInTheirOrder() throws InterruptedException {
+    void servesBlockedClientsInOrder() throws InterruptedException {
         try (Jedis first = client();
                 Jedis second = client();
                 Jedis client = client()) {
-            CompletableFuture<List<String>> one = Aside.call(() -> first.blpop(0, "jobs"));
+            CompletableFuture<List<String>> one = BlockingCalls.call(() -> first.blpop(0, "jobs"));
             awaitBlocked(client, 1);
-            CompletableFuture<List<String>> other = Aside.call(() -> second.blpop(0, "jobs"));
+            CompletableFuture<List<String>> other = BlockingCalls.call(() -> second.blpop(0, "jobs"));
             awaitBlocked(client, 2);
 
             client.rpush("jobs", "a", "b", "c");
@@ -167,7 +167,7 @@ class EmbeddedRedisTest {
     }
 
     @Test
-    void refusesInRedisWords() {
+    void returnsTheErrorMessagesOfRedis() {
         try (Jedis client = client()) {
             client.lpush("list", "a");
 
@@ -176,39 +176,40 @@ class EmbeddedRedisTest {
             assertEquals("WRONGTYPE Operation against a key holding the wrong kind of value", refused.getMessage());
         }
         assertThrows(JedisDataException.class, () -> {
-            try (RedisClient stranger = RedisClient.create(redis.uri())) {
-                stranger.get("list");
+            try (RedisClient unauthenticated = RedisClient.create(redis.uri())) {
+                unauthenticated.get("list");
             }
         });
     }
 
     @Test
-    void answersInOrderWhateverIsAsked() throws IOException {
+    void answersPipelinedCommandsInOrder() throws IOException {
         assertEquals(
                 "+OK\r\n+OK\r\n$1\r\n1\r\n+PONG\r\n:2\r\n*2\r\n$1\r\n2\r\n$-1\r\n+OK\r\n",
-                say(
+                exchange(
                         "AUTH secret\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\nGET a\r\nPING\r\nINCR \"a\"\r\nMGET a b\r\nQUIT\r\n"));
     }
 
     @Test
-    void closesTheConnectionOfWhoSpeaksSomethingElse() throws IOException {
-        assertEquals("-ERR Protocol error: expected '$', got 'x'\r\n", say("*1\r\nx"));
-        assertEquals("-ERR Protocol error: invalid multibulk length\r\n", say("*none\r\n"));
-        assertEquals("-ERR Protocol error: unauthenticated bulk length\r\n", say("*1\r\n$100000000\r\n"));
-        assertEquals("-ERR Protocol error: unbalanced quotes in request\r\n", say("SET \"a\r\n"));
+    void closesTheConnectionOnAProtocolError() throws IOException {
+        assertEquals("-ERR Protocol error: expected '$', got 'x'\r\n", exchange("*1\r\nx"));
+        assertEquals("-ERR Protocol error: invalid multibulk length\r\n", exchange("*none\r\n"));
+        assertEquals("-ERR Protocol error: unauthenticated bulk length\r\n", exchange("*1\r\n$100000000\r\n"));
+        assertEquals("-ERR Protocol error: unbalanced quotes in request\r\n", exchange("SET \"a\r\n"));
     }
 
     @Test
     void closesTheConnectionOfABrowser() throws IOException {
-        assertEquals("+OK\r\n", say("AUTH secret\r\nPOST / HTTP/1.1\r\nHost: x\r\n\r\nSET page 1\r\n"));
-        assertTrue(say("AUTH secret\r\nGET /\r\nHost: x\r\n\r\nSET page 1\r\n").endsWith("$-1\r\n"));
+        assertEquals("+OK\r\n", exchange("AUTH secret\r\nPOST / HTTP/1.1\r\nHost: x\r\n\r\nSET page 1\r\n"));
+        assertTrue(exchange("AUTH secret\r\nGET /\r\nHost: x\r\n\r\nSET page 1\r\n")
+                .endsWith("$-1\r\n"));
         try (Jedis client = client()) {
             assertFalse(client.exists("page"));
         }
     }
 
     @Test
-    void sendsAReplyThatIsLargerThanWhatMayWait() {
+    void sendsAReplyLargerThanTheOutputLimit() {
         try (Jedis client = client()) {
             String large = "x".repeat(3 * 1024 * 1024);
             client.set("large", large);
@@ -219,7 +220,7 @@ class EmbeddedRedisTest {
     }
 
     @Test
-    void keepsNothingOfATransactionThatWillNotRun() {
+    void discardsTheQueueOfAnAbortedTransaction() {
         String large = "x".repeat(3 * 1024 * 1024);
         try (Jedis client = client();
                 Jedis other = client()) {
@@ -241,7 +242,7 @@ class EmbeddedRedisTest {
     }
 
     @Test
-    void endsOnlyClientsOfTheTypeThatIsNamed() {
+    void clientKillFiltersByType() {
         try (Jedis client = client();
                 Jedis other = client()) {
             other.ping();
@@ -255,8 +256,8 @@ class EmbeddedRedisTest {
         }
     }
 
-    /** All that the server says until it closes the connection. */
-    private String say(String text) throws IOException {
+    /** Sends {@code text} and returns all that the server sends until it closes the connection. */
+    private String exchange(String text) throws IOException {
         try (Socket socket = new Socket(redis.uri().getHost(), redis.uri().getPort())) {
             socket.getOutputStream().write(text.getBytes(ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);

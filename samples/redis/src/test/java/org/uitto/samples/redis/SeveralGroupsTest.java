@@ -34,12 +34,12 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
 
-/** One node whose keys are in three groups. */
+/** A single node whose keys are sharded over three groups. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
 class SeveralGroupsTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     /** A key of the first group, and one of the last. */
     private static final String FIRST = "bar";
@@ -60,7 +60,7 @@ class SeveralGroupsTest {
     }
 
     private static Jedis clientOf(EmbeddedRedis node) {
-        return new Jedis(node.uri(), PATIENCE_MILLIS);
+        return new Jedis(node.uri(), TIMEOUT_MILLIS);
     }
 
     @BeforeAll
@@ -80,14 +80,14 @@ class SeveralGroupsTest {
         client.flushAll();
     }
 
-    private static void assertRefused(String beginning, Executable command) {
-        String said =
+    private static void assertRefused(String prefix, Executable command) {
+        String message =
                 String.valueOf(assertThrows(JedisDataException.class, command).getMessage());
-        assertTrue(said.startsWith(beginning), said);
+        assertTrue(message.startsWith(prefix), message);
     }
 
     @Test
-    void answersForAllKeysWithThoseOfEachGroup() {
+    void keyspaceCommandsCoverAllGroups() {
         assertNull(client.randomKey());
         KEYS.forEach(key -> client.set(key, "value"));
 
@@ -127,12 +127,12 @@ class SeveralGroupsTest {
         try (Jedis other = clientOf(redis)) {
             other.set(LAST, "another");
         }
-        assertNull(client.multi().exec(), "it has no key, but depends on one");
+        assertNull(client.multi().exec(), "an empty transaction still depends on its watched key");
         assertEquals(List.of("another", "1"), client.mget(LAST, "{" + LAST + "}count"));
     }
 
     @Test
-    void refusesWhatNoOneGroupCanDo() {
+    void rejectsCommandsThatSpanGroups() {
         assertRefused("CROSSSLOT", () -> client.mset(FIRST, "1", LAST, "2"));
         client.sendCommand(Protocol.Command.WATCH, FIRST);
         assertRefused("CROSSSLOT", () -> client.sendCommand(Protocol.Command.WATCH, LAST));
@@ -147,9 +147,9 @@ class SeveralGroupsTest {
     }
 
     @Test
-    void servesWhoWaitsInAnyGroup() throws Exception {
+    void servesBlockedClientsInAnyGroup() throws Exception {
         try (Jedis worker = clientOf(redis)) {
-            CompletableFuture<List<String>> job = Aside.call(() -> worker.blpop(0, LAST));
+            CompletableFuture<List<String>> job = BlockingCalls.call(() -> worker.blpop(0, LAST));
             while (!client.info("clients").contains("blocked_clients:1")) {
                 TimeUnit.MILLISECONDS.sleep(5);
             }
@@ -161,20 +161,21 @@ class SeveralGroupsTest {
     }
 
     @Test
-    void publishesOnlyWhenWhatWasSentBeforeIsDone() throws Exception {
-        List<String> heard = new ArrayList<>();
+    void publishWaitsForEarlierPipelinedCommands() throws Exception {
+        List<String> received = new ArrayList<>();
         try (Jedis listener = clientOf(redis);
                 Jedis reader = clientOf(redis)) {
-            JedisPubSub ear = new JedisPubSub() {
+            JedisPubSub subscriber = new JedisPubSub() {
                 @Override
                 public void onMessage(String channel, String key) {
-                    heard.add(reader.get(key));
-                    if (heard.size() == KEYS.size()) {
+                    received.add(reader.get(key));
+                    if (received.size() == KEYS.size()) {
                         unsubscribe();
                     }
                 }
             };
-            CompletableFuture<Void> listening = CompletableFuture.runAsync(() -> listener.subscribe(ear, "changes"));
+            CompletableFuture<Void> listening =
+                    CompletableFuture.runAsync(() -> listener.subscribe(subscriber, "changes"));
             while (client.pubsubChannels().isEmpty()) {
                 TimeUnit.MILLISECONDS.sleep(5);
             }
@@ -187,11 +188,11 @@ class SeveralGroupsTest {
             listening.get();
         }
 
-        assertEquals(KEYS, heard);
+        assertEquals(KEYS, received);
     }
 
     @Test
-    void hasOneLimitForAllGroupsTogether() {
+    void maxmemoryAppliesToAllGroupsTogether() {
         client.configSet("maxmemory", "100kb");
         try {
             client.set(FIRST, "x".repeat(200_000));
@@ -204,7 +205,7 @@ class SeveralGroupsTest {
     }
 
     @Test
-    void refusesAnotherNumberOfGroupsThanItsKeysAreIn(@TempDir Path data) {
+    void rejectsAChangedGroupCount(@TempDir Path data) {
         try (EmbeddedRedis first = start(data, "groups = 2");
                 Jedis writer = clientOf(first)) {
             writer.set(LAST, "kept");
@@ -223,7 +224,7 @@ class SeveralGroupsTest {
     }
 
     @Test
-    void takesAStoreThatHasKeysAndNoNumberForOneGroup() {
+    void treatsDataWithoutAGroupCountAsOneGroup() {
         CommandRunner older = new CommandRunner();
         older.run("SET", LAST, "kept");
 
@@ -231,7 +232,7 @@ class SeveralGroupsTest {
     }
 
     @Test
-    void needsClientsOfACluster(@TempDir Path data) {
+    void requiresClusterMode(@TempDir Path data) {
         SettingsRefused refused = assertThrows(SettingsRefused.class, () -> start(data, "groups = 2, cluster = off"));
 
         assertTrue(String.valueOf(refused.getMessage()).contains("can't be off"), refused::toString);

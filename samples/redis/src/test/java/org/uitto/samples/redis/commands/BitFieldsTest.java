@@ -37,13 +37,13 @@ class BitFieldsTest {
         "BITFIELD b SET u8 0, ERR syntax error",
         "BITFIELD_RO b SET u8 0 1, ERR BITFIELD_RO only supports the GET subcommand"
     })
-    void refusesInRedisWords(String command, String expected) {
+    void returnsTheErrorMessagesOfRedis(String command, String expected) {
         assertEquals(expected, redis.lines(command));
         assertEquals("0", redis.show("EXISTS", "b"));
     }
 
     @Test
-    void leavesWhatIsAround() {
+    void leavesNeighboringBitsUnchanged() {
         redis.run("SET", "b", "abcdef");
 
         assertEquals("9782", redis.lines("BITFIELD b SET u16 12 1"));

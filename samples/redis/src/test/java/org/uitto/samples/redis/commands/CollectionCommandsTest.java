@@ -16,7 +16,7 @@ class CollectionCommandsTest {
     private final CommandRunner redis = new CommandRunner();
 
     @AfterEach
-    void fitsInASnapshot() {
+    void checkSnapshotRoundTrip() {
         redis.checkSnapshot();
     }
 
@@ -34,7 +34,7 @@ class CollectionCommandsTest {
     }
 
     @Test
-    void addsToFieldsAsRedisDoes() {
+    void incrementsFieldsAsRedisDoes() {
         assertEquals("2.5", redis.lines("HINCRBYFLOAT h f 2.5"));
         assertEquals("3", redis.lines("HINCRBYFLOAT h f 0.5"));
         assertEquals("-1", redis.lines("HINCRBY h f -4"));
@@ -46,7 +46,7 @@ class CollectionCommandsTest {
     }
 
     @Test
-    void holdsWhateverWasPutIntoALargeHash() {
+    void aLargeHashMatchesAReferenceMap() {
         Map<String, String> expected = new HashMap<>();
         Random random = new Random(3);
         for (int i = 0; i < 5000; i++) {
@@ -72,7 +72,7 @@ class CollectionCommandsTest {
     }
 
     @Test
-    void joinsSets() {
+    void combinesSets() {
         redis.lines("SADD one 3 1 2");
         redis.lines("SADD two 2 3 x");
         assertEquals("intset", redis.lines("OBJECT ENCODING one"));
@@ -92,7 +92,7 @@ class CollectionCommandsTest {
     }
 
     @Test
-    void choosesEachMemberAsOftenAsAnyOther() {
+    void choosesRandomMembersUniformly() {
         redis.lines("SADD s a b c d e f g h i j");
         Map<String, Integer> seen = new HashMap<>();
         for (int i = 0; i < 1000; i++) {
@@ -128,7 +128,7 @@ class CollectionCommandsTest {
     }
 
     @Test
-    void givesWhatComesToWhoeverWaitsLongest() {
+    void servesTheLongestBlockedClientFirst() {
         CommandRunner.Client first = redis.client().ask("BLPOP", "x", "l", "0");
         CommandRunner.Client second = redis.client().ask("BLMOVE", "l", "m", "LEFT", "RIGHT", "0");
         CommandRunner.Client third = redis.client().ask("BRPOP", "m", "0");

@@ -21,15 +21,15 @@ import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.Value;
 
 /**
- * Runs commands without a cluster, as the leader does. What has changed is run again on a second keyspace, as a follower does, and both
- * must come out equal; so must what a snapshot holds.
+ * Runs commands without a cluster, as the leader does. Changes are replayed on a second keyspace, as on a follower, and
+ * the two must be equal. {@link #checkSnapshot} checks the same for snapshots.
  */
 public final class CommandRunner {
-    /** A client whose command may wait. */
+    /** A client whose command may block. */
     final class Client {
         private Optional<Reply> reply = Optional.empty();
 
-        /** What it was answered last; empty while it waits. */
+        /** Returns the last reply, or empty while the client is blocked. */
         Optional<Reply> reply() {
             return reply;
         }
@@ -40,15 +40,15 @@ public final class CommandRunner {
 
         Client ask(List<Bytes> command) {
             reply = Optional.empty();
-            ExecutionContext turn = begin();
-            Reply answer = turn.run(command);
-            checkNamesItsKeys(command, answer);
-            if (answer instanceof Reply.Waiting question) {
-                waiters.add(this, question);
+            ExecutionContext context = begin();
+            Reply answer = context.run(command);
+            checkDeclaresItsKeys(command, answer);
+            if (answer instanceof Reply.Waiting blocked) {
+                waiters.add(this, blocked);
             } else {
                 reply = Optional.of(answer);
             }
-            end(turn);
+            end(context);
             return this;
         }
     }
@@ -68,8 +68,8 @@ public final class CommandRunner {
         return new ExecutionContext(commands, state, timeMillis, seed++);
     }
 
-    /** A command goes to the group of the keys that it names: so it must come to the same without any other. */
-    private void checkNamesItsKeys(List<Bytes> arguments, Reply answer) {
+    /** A command is routed by the keys that it declares, so it must give the same result without any other key. */
+    private void checkDeclaresItsKeys(List<Bytes> arguments, Reply answer) {
         List<Bytes> keys;
         try {
             Command command = commands.of(arguments);
@@ -91,19 +91,19 @@ public final class CommandRunner {
         assertTrue(keys.containsAll(alone.takeTouched()), () -> arguments + " changes other keys than " + keys);
     }
 
-    private void end(ExecutionContext turn) {
-        waiters.serve(turn, (client, reply) -> client.reply = Optional.of(reply));
-        if (turn.changes().isEmpty()) {
+    private void end(ExecutionContext context) {
+        waiters.serve(context, (client, reply) -> client.reply = Optional.of(reply));
+        if (context.changes().isEmpty()) {
             return;
         }
         ExecutionContext again = new ExecutionContext(commands, follower, timeMillis, seed - 1);
-        turn.changes().forEach(again::replay);
+        context.changes().forEach(again::replay);
         follower = again.state();
-        state = turn.state();
+        state = context.state();
         assertEquals(state, follower);
     }
 
-    /** The answer of one command; one that would wait gets what it would at its end. */
+    /** Runs one command. A command that would block returns its timeout reply. */
     public Reply run(String... command) {
         return run(bytes(command));
     }
@@ -114,12 +114,12 @@ public final class CommandRunner {
                 () -> requireNonNull(waiters.remove(client)).otherwise());
     }
 
-    /** The same as text, as {@code redis-cli} shows it without a terminal. */
+    /** Runs one command and formats the reply as {@code redis-cli} does without a terminal. */
     public String show(String... command) {
         return show(run(command));
     }
 
-    /** What {@code command}, whose words have blanks between them, is answered, in one line. */
+    /** Runs a space-separated command and returns its reply on one line. */
     public String lines(String command) {
         return show(command.split(" ")).replace('\n', ' ');
     }
@@ -158,7 +158,7 @@ public final class CommandRunner {
         }
     }
 
-    /** Another client, which may wait while others go on. */
+    /** Returns another client, which may block while others continue. */
     Client client() {
         return new Client();
     }
@@ -168,7 +168,7 @@ public final class CommandRunner {
         return this;
     }
 
-    /** Writes each value as a snapshot does, and reads it back. */
+    /** Checks that each value survives a round trip through the snapshot format. */
     public void checkSnapshot() {
         state.entries().forEach(each -> {
             Value value = each.getValue().value();
@@ -176,7 +176,7 @@ public final class CommandRunner {
             value.kind().write(output, value);
             Input input = new Input(output.toBytes());
             assertEquals(value, value.kind().read(input));
-            assertTrue(input.end(), () -> "There is more of " + each.getKey());
+            assertTrue(input.end(), () -> "Unread bytes after the value of " + each.getKey());
         });
     }
 }

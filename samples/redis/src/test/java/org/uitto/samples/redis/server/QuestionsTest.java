@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.samples.redis.Aside;
+import org.uitto.samples.redis.BlockingCalls;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.replica.ReplicatedRedis;
 import org.uitto.samples.redis.replica.Request;
@@ -79,7 +79,7 @@ class QuestionsTest {
     }
 
     private CompletableFuture<Object> ask(Protocol.Command command, String... arguments) {
-        return Aside.call(() -> {
+        return BlockingCalls.call(() -> {
             try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
                 client.getConnection().setTimeoutInfinite();
                 return client.sendCommand(command, arguments);

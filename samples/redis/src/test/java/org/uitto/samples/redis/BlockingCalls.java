@@ -3,9 +3,9 @@ package org.uitto.samples.redis;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Runs a call that blocks on a thread of its own: Java's common pool may have a single one for all. */
-public final class Aside {
-    private Aside() {}
+/** Runs a blocking call on a dedicated thread, because the common pool may have only one. */
+public final class BlockingCalls {
+    private BlockingCalls() {}
 
     public static <T> CompletableFuture<T> call(Supplier<T> blocking) {
         return CompletableFuture.supplyAsync(blocking, task -> {

@@ -22,10 +22,10 @@ import java.util.TreeMap;
 import org.uitto.testkit.SequentialModel;
 
 /**
- * What a store with revisions is, in other words than the actor's: a copy of all keys for each revision. Knows the commands {@code
- * Write}, {@code Put} and {@code Compact}, one key or a span with an end, and compares of versions.
+ * A reference model of the store that keeps a copy of all keys for each revision. It supports the commands
+ * {@code Write}, {@code Put} and {@code Compact}, single keys and bounded ranges, and version comparisons.
  */
-final class PlainModel implements SequentialModel<PlainModel.Copies, RevisionedStore.Command, Object> {
+final class ReferenceModel implements SequentialModel<ReferenceModel.Copies, RevisionedStore.Command, Object> {
     record Row(String value, long created, long modified, long version) {
         KeyValue under(String key) {
             return KeyValue.newBuilder()
@@ -38,7 +38,7 @@ final class PlainModel implements SequentialModel<PlainModel.Copies, RevisionedS
         }
     }
 
-    /** The keys at each revision from the first on; those before {@code compacted} are there, but must not be read. */
+    /** The keys at every revision. Revisions before {@code compacted} are kept but must not be read. */
     record Copies(List<TreeMap<String, Row>> all, long compacted) {
         long revision() {
             return all.size();
@@ -68,28 +68,29 @@ final class PlainModel implements SequentialModel<PlainModel.Copies, RevisionedS
             return new Step<>(
                     new Copies(copies.all(), compact.revision()), new RevisionedStore.Done(copies.revision()));
         }
-        Course course = new Course(copies);
+        Transaction transaction = new Transaction(copies);
         if (command instanceof RevisionedStore.Put put) {
-            PutResponse response = course.put(put.request());
-            return new Step<>(course.end(), new RevisionedStore.Stored(response));
+            PutResponse response = transaction.put(put.request());
+            return new Step<>(transaction.end(), new RevisionedStore.Stored(response));
         }
         try {
-            TxnResponse response = course.run(((RevisionedStore.Write) command).request())
-                    .setHeader(course.header())
+            TxnResponse response = transaction
+                    .run(((RevisionedStore.Write) command).request())
+                    .setHeader(transaction.header())
                     .build();
-            return new Step<>(course.end(), new RevisionedStore.Executed(response));
+            return new Step<>(transaction.end(), new RevisionedStore.Executed(response));
         } catch (EtcdError.Refusal refusal) {
             return new Step<>(copies, new RevisionedStore.Refused(refusal.error()));
         }
     }
 
-    /** One transaction on its way. */
-    private static final class Course {
+    /** A transaction in progress. */
+    private static final class Transaction {
         private final Copies before;
         private final TreeMap<String, Row> keys;
         private boolean changed;
 
-        Course(Copies before) {
+        Transaction(Copies before) {
             this.before = before;
             this.keys = new TreeMap<>(last(before));
         }
@@ -113,7 +114,7 @@ final class PlainModel implements SequentialModel<PlainModel.Copies, RevisionedS
                     .build();
         }
 
-        /** Of nested ones etcd does not say at which revision they were. */
+        /** etcd reports no revision for nested transactions. */
         TxnResponse.Builder run(TxnRequest request) {
             boolean holds = true;
             for (Compare compare : request.getCompareList()) {

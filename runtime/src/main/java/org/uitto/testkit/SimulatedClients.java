@@ -29,8 +29,8 @@ final class SimulatedClients<Command> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Matches the reasons of {@code ValueCodec} and {@code RoundTripCheck}, which reach a client only as text. */
-    private static final Pattern SERIALIZATION_FAILURE = Pattern.compile("A value of class \\S+ can't be serialized"
-            + "|A value of serializer .* can't be read"
+    private static final Pattern SERIALIZATION_FAILURE = Pattern.compile("A value of class \\S+ cannot be serialized"
+            + "|A value of serializer .* cannot be read"
             + "|The (event|state|reply) \\S+ (would not be|cannot be stored and|cannot be used after it is) read back");
 
     private final World world;

@@ -317,7 +317,7 @@ public final class ValueCodec {
 
     private static CodecException unwritable(Object value, Throwable e) {
         return new CodecException(
-                "A value of class " + value.getClass().getName() + " can't be serialized: " + reason(e), e);
+                "A value of class " + value.getClass().getName() + " cannot be serialized: " + reason(e), e);
     }
 
     /** Includes the class of an {@code Error}, whose message alone is rarely informative. */
@@ -488,7 +488,7 @@ public final class ValueCodec {
 
     private static CodecException unreadable(int serializerId, @Nullable String manifest, Throwable e) {
         return new CodecException(
-                "A value of serializer " + serializerId + ", manifest \"" + manifest + "\", can't be read: "
+                "A value of serializer " + serializerId + ", manifest \"" + manifest + "\", cannot be read: "
                         + reason(e),
                 e);
     }

@@ -17,11 +17,11 @@ final class InvariantViolations {
     private static final List<String> MARKERS = List.of(
             "a rule failed: ",
             "InvariantViolation",
-            "can't be applied on this node",
-            "can't be restored on this node",
-            "can't be taken over on this node",
+            "cannot be applied on this node",
+            "cannot be restored on this node",
+            "cannot be installed on this node",
             "has diverged from the majority",
-            "none is that of a majority");
+            "no state has a majority");
 
     private InvariantViolations() {}
 

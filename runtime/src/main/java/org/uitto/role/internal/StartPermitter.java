@@ -97,7 +97,7 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
                     return this;
                 })
                 .onMessage(StartFinished.class, finished -> {
-                    queue.onFinished(finished.raft());
+                    queue.onFinished(finished.raft(), clock.getAsLong());
                     waiting.remove(finished.raft().path().toString(), finished.raft());
                     return grantPermits();
                 })

@@ -11,19 +11,27 @@ import java.util.Set;
 /**
  * Orders the groups that wait to start, and limits how many start concurrently. Groups that a client waits for go
  * first. Within each priority, groups that peers have contacted go first, because nodes that start different groups
- * would wait for each other. The limit grows with each finished start and is halved on overload. Not thread-safe.
+ * would wait for each other. The limit grows while starts are fast and is halved on overload. Not thread-safe.
  */
 final class StartQueue<T> {
     private static final int MIN_CONCURRENCY = 8;
 
+    /** A start in progress, with the limit that applied when it began. */
+    private record Start(long atNanos, int concurrency) {}
+
+    private final int initialConcurrency;
     private final int maxConcurrency;
     private final long timeoutNanos;
+
+    /** The acceptable duration of a start: half of its timeout, and about twice its duration without load. */
+    private final long targetNanos;
+
     private final Set<T> waiting = new LinkedHashSet<>();
     private final Set<T> contacted = new LinkedHashSet<>();
     private final Set<T> demanded = new LinkedHashSet<>();
     private final Set<T> demandedAndContacted = new LinkedHashSet<>();
     private final List<Set<T>> queues = List.of(demandedAndContacted, demanded, contacted, waiting);
-    private final Map<T, Long> startedAtNanos = new HashMap<>();
+    private final Map<T, Start> running = new HashMap<>();
     private int concurrency;
 
     /**
@@ -35,8 +43,10 @@ final class StartQueue<T> {
      */
     StartQueue(int initialConcurrency, int maxConcurrency, long timeoutNanos) {
         this.concurrency = initialConcurrency;
+        this.initialConcurrency = initialConcurrency;
         this.maxConcurrency = maxConcurrency;
         this.timeoutNanos = timeoutNanos;
+        this.targetNanos = timeoutNanos / 2;
     }
 
     void add(T group) {
@@ -61,11 +71,24 @@ final class StartQueue<T> {
         }
     }
 
-    /** Records that {@code group} has finished starting, or has stopped. */
-    void onFinished(T group) {
+    /**
+     * Records that {@code group} has finished starting, or has stopped, and adjusts the concurrency.
+     *
+     * <p>A slow start means that messages wait in queues, which a late timer does not reveal. More concurrent starts
+     * would then add latency but no throughput, until leaders lose their quorum and elections use all of the CPU.
+     */
+    void onFinished(T group, long nowNanos) {
         queues.forEach(queue -> queue.remove(group));
-        if (startedAtNanos.remove(group) != null && hasWaiting()) {
+        Start start = running.remove(group);
+        if (start == null || !hasWaiting()) {
+            return;
+        }
+        // Little's law: at the same throughput, the duration of a start is proportional to the concurrency.
+        long ideal = start.concurrency() * targetNanos / Math.max(1, nowNanos - start.atNanos());
+        if (ideal > concurrency) {
             concurrency = Math.min(maxConcurrency, concurrency + 1);
+        } else if (concurrency > initialConcurrency) {
+            concurrency--;
         }
     }
 
@@ -74,7 +97,7 @@ final class StartQueue<T> {
      */
     void onOverload(long lateNanos) {
         concurrency = Math.max(MIN_CONCURRENCY, concurrency / 2);
-        startedAtNanos.replaceAll((group, startedAt) -> startedAt + lateNanos);
+        running.replaceAll((group, start) -> new Start(start.atNanos() + lateNanos, start.concurrency()));
     }
 
     boolean hasWaiting() {
@@ -85,13 +108,13 @@ final class StartQueue<T> {
     List<T> next(long nowNanos) {
         List<T> next = new ArrayList<>();
         if (hasWaiting()) {
-            startedAtNanos.values().removeIf(startedAt -> nowNanos - startedAt >= timeoutNanos);
+            running.values().removeIf(start -> nowNanos - start.atNanos() >= timeoutNanos);
         }
         for (Set<T> queue : queues) {
-            for (Iterator<T> each = queue.iterator(); each.hasNext() && startedAtNanos.size() < concurrency; ) {
+            for (Iterator<T> each = queue.iterator(); each.hasNext() && running.size() < concurrency; ) {
                 T group = each.next();
                 each.remove();
-                startedAtNanos.put(group, nowNanos);
+                running.put(group, new Start(nowNanos, concurrency));
                 next.add(group);
             }
         }

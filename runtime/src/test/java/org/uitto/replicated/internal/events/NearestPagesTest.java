@@ -201,4 +201,16 @@ class NearestPagesTest {
 
         assertEquals("own", sourceOfPageFrom(1));
     }
+
+    /** The restored node descends from the history of the replica, but its entries after index 100 are its own. */
+    @Test
+    void aReplicaCopiesNoEventsThatARestoredNodeHasWrittenSinceItsRestore() throws Exception {
+        replica("restored", 900, Lineages.RESTORED, true);
+        replica("own", 500, Lineages.ORIGINAL, true);
+
+        pages.requireHistory(() -> Lineages.ORIGINAL);
+
+        assertEquals("own", sourceOfPageFrom(90));
+        assertEquals("own", sourceOfPageFrom(200));
+    }
 }

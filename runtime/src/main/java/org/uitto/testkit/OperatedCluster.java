@@ -41,6 +41,9 @@ final class OperatedCluster {
     /** The time for which an event reader retries the replicas before it fails. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
+    /** The same for a replica that copies the events that it has missed, as in production. */
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(1);
+
     private static final SimulationConfig CONFIG = SimulationConfig.of(ConfigFactory.parseString(Ledger.REGISTRATIONS));
 
     private final World world;
@@ -51,6 +54,7 @@ final class OperatedCluster {
     private final Map<NodeId, List<NodeId>> firstMembers = new HashMap<>();
     private final Map<NodeId, Duration> clockErrors = new HashMap<>();
     private final Map<Link, ActorSelection> links = new HashMap<>();
+    private long copiesResumeAtNanos;
 
     /** Draws the settings from the seed of {@code world}. All machines are down. */
     OperatedCluster(World world, OperatorInvariants invariants) {
@@ -121,7 +125,7 @@ final class OperatedCluster {
         Map<NodeId, Member> first = new TreeMap<>();
         firstMembers.getOrDefault(node, List.of()).forEach(member -> first.put(member, Member.at(member.value())));
         Platform platform = Platform.of(system());
-        EventPages others = pages(node, () -> peersOf(node));
+        EventPages others = pages(node, () -> peersOf(node), COPY_TIMEOUT);
         cluster.start(
                 node,
                 Entity.of(Ledger.KEY, context -> new Ledger(invariants, node, context.getEntityId()))
@@ -178,8 +182,17 @@ final class OperatedCluster {
         clockErrors.put(node, error);
     }
 
+    /** Drops the requests for event pages between machines for a while, but not for so long that a replica gives up and leaves a gap. */
+    void interruptEventCopies() {
+        copiesResumeAtNanos = world.nowNanos() + READ_TIMEOUT.toNanos();
+    }
+
     /** Returns the real reader of event pages, on the machine {@code from}. */
     EventPages pages(NodeId from, Supplier<List<NodeId>> contacts) {
+        return pages(from, contacts, READ_TIMEOUT);
+    }
+
+    private EventPages pages(NodeId from, Supplier<List<NodeId>> contacts, Duration timeout) {
         return new LocalFirstEventPages(new PagesSetup(
                 system(),
                 SimulatedCluster.GROUP,
@@ -188,7 +201,7 @@ final class OperatedCluster {
                 members -> {},
                 Optional::empty,
                 Optional.empty(),
-                READ_TIMEOUT));
+                timeout));
     }
 
     private ActorSelection link(NodeId from, String contact) {
@@ -198,6 +211,9 @@ final class OperatedCluster {
     /** Requests cross the simulated network; replies go directly to the actor that asked. */
     private ActorSelection connect(Link link) {
         Behavior<ReplicaInput> relay = Behaviors.receiveMessage(message -> {
+            if (MACHINES.contains(link.from()) && world.nowNanos() < copiesResumeAtNanos) {
+                return Behaviors.same();
+            }
             world.network()
                     .send(
                             link.from(),

@@ -191,6 +191,13 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
         return platform.join(askStatus(node).handle((status, timeout) -> Optional.ofNullable(status)));
     }
 
+    /** Returns the checksum of the state of {@code node}, as {@code status} shows it; empty if the node does not reply. */
+    Optional<String> stateDigest(NodeId node) {
+        return platform.join(
+                this.<ReplicaStatus>askReplica(node, replyTo -> new ReplicaInput.GetReplicaStatus(replyTo, true))
+                        .handle((status, timeout) -> Optional.ofNullable(status).map(ReplicaStatus::stateDigest)));
+    }
+
     private CompletionStage<ReplicaStatus> askStatus(NodeId node) {
         return askReplica(node, replyTo -> new ReplicaInput.GetReplicaStatus(replyTo, false));
     }

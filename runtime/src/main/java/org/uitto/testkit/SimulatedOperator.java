@@ -97,7 +97,7 @@ final class SimulatedOperator {
             case RESTORE_ON_MAJORITY -> restoreOnMajority(anyBackup());
             case RESTORE_ON_MINORITY -> restoreOnMinority(anyBackup());
             case RECOVER -> recover();
-            case REBUILD -> rebuild();
+            case REBUILD -> rebuildBesideOldNodes();
             case OLD_NODES_RETURN -> startOldNodes();
             case MOVE -> move();
             case FIRST_MEMBERS_RETURN -> startFirstMembersEmpty();
@@ -168,6 +168,15 @@ final class SimulatedOperator {
         users.startTimer(members);
         if (random.chance(0.5)) {
             changeMembers(MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT));
+        }
+    }
+
+    /** After a rebuild the old nodes have the higher terms, so only the history tells a client which leader to follow. */
+    private void rebuildBesideOldNodes() {
+        rebuild();
+        if (canDo(Action.OLD_NODES_RETURN)) {
+            checkAll();
+            runBeside(oldNodes());
         }
     }
 
@@ -287,13 +296,25 @@ final class SimulatedOperator {
         old.forEach(nodes::start);
         runForUpTo(30);
         users.checkService(members);
+        members.forEach(nodes::kill); // The clients search for a leader, and may find that of the old nodes.
+        world.runFor(Duration.ofSeconds(15));
+        members.forEach(nodes::start);
+        users.checkService(members);
         old.forEach(nodes::kill);
         world.runFor(DOWNTIME);
     }
 
+    /** Replaces some members, and possibly the rest right afterwards. The new members cannot copy old events at first. */
     private void move() {
+        List<NodeId> before = members;
         int count = 1 + random.below(Math.min(members.size(), others().size()));
-        replace(some(members, count), some(others(), count));
+        List<NodeId> leaving = some(members, count);
+        nodes.interruptEventCopies();
+        replace(leaving, some(others(), count));
+        List<NodeId> rest = without(before, leaving);
+        if (nodes.keepsEvents() && !rest.isEmpty() && rest.size() <= others().size()) {
+            replace(rest, some(others(), rest.size()));
+        }
     }
 
     /** Two of three nodes are replaced, and the third loses its disk. All three start again with empty disks and their old settings. */
@@ -304,11 +325,13 @@ final class SimulatedOperator {
         checkAll();
         first.forEach(nodes::wipe);
         first.forEach(node -> nodes.configure(node, first));
-        world.runFor(DOWNTIME);
+        users.setIdle(true); // A quiescent group sends the empty member no heartbeats.
+        world.runFor(Duration.ofSeconds(10));
         leaving.forEach(nodes::start);
         runForUpTo(5);
         first.forEach(nodes::start);
         runForUpTo(20);
+        users.setIdle(false);
         users.checkService(without(members, first));
         leaving.forEach(nodes::wipe);
     }
@@ -331,8 +354,14 @@ final class SimulatedOperator {
                         corrupted, new ReplicaInput.TakeSnapshot(nodes.system().ignoreRef()));
         world.runFor(DOWNTIME);
         nodes.kill(corrupted);
-        followers.forEach(nodes::start);
+        nodes.start(followers.get(1));
+        runForUpTo(20); // The verdict on the last comparison may come while the corrupted node is down.
+        nodes.start(corrupted);
         world.runFor(Duration.ofSeconds(40));
+        users.await(
+                "A divergent state is repaired without a write",
+                () -> commands.stateDigest(corrupted).equals(commands.stateDigest(followers.get(1))),
+                this::statuses);
         users.checkRead(corrupted);
         users.setIdle(false);
     }

@@ -50,5 +50,10 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-projection-jdbc_${scala.binary}</artifactId>
     </dependency>
+    <!-- Pekko Projections brings an older version, and Pekko refuses mixed versions. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
+    </dependency>
   </dependencies>
 </project>

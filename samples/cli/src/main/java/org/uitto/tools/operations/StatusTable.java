@@ -28,6 +28,7 @@ final class StatusTable {
             "LAG",
             "HEARD",
             "VERSION",
+            "RELEASE",
             "NOTES");
 
     private StatusTable() {}
@@ -65,6 +66,7 @@ final class StatusTable {
                         .orElse("-"),
                 seen.map(peer -> peer.heardMillisAgo() + " ms").orElse("-"),
                 version(group),
+                release(group.version()),
                 String.join(", ", notes(status, seen, isNonMember)),
                 "");
     }
@@ -73,6 +75,16 @@ final class StatusTable {
     private static String version(GroupStatus group) {
         int agreed = group.configuration().version();
         return group.version() + (agreed == group.version() ? "" : " (" + agreed + ")");
+    }
+
+    /** Returns the release that introduced a protocol version, or a question mark if it is newer than this tool. */
+    private static String release(int version) {
+        return switch (version) {
+            case 1 -> "0.1";
+            case 2 -> "0.2";
+            case 3 -> "0.3";
+            default -> "?";
+        };
     }
 
     private static List<String> notes(ReplicaStatus status, Optional<PeerStatus> seen, boolean isNonMember) {

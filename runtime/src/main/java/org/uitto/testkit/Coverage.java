@@ -134,7 +134,7 @@ public final class Coverage {
         known.put(Kind.RULE, rules());
         known.put(Kind.MESSAGE, messages());
         known.put(Kind.CHANGE, changes());
-        known.put(Kind.FAULT, Fault.steps());
+        known.put(Kind.FAULT, Fault.steps(roles(), messageNames()));
         return known;
     }
 

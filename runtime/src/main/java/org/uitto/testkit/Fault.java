@@ -52,10 +52,10 @@ enum Fault {
     }
 
     /** Returns the coverage names of all faults, at every step where they can occur. */
-    static SortedSet<String> steps() {
+    static SortedSet<String> steps(List<String> roles, List<String> messageNames) {
         SortedSet<String> steps = new TreeSet<>();
         for (Fault fault : values()) {
-            List<String> at = fault == CRASH_AT_SEND ? Coverage.messageNames() : Coverage.roles();
+            List<String> at = fault == CRASH_AT_SEND ? messageNames : roles;
             if (!ADMINISTRATIVE.contains(fault)) {
                 at.forEach(step -> steps.add(fault.at(step)));
             }

@@ -58,4 +58,19 @@ final class FaultMix {
         }
         throw new IllegalStateException("The weights of " + shares + " are inconsistent");
     }
+
+    /** Returns a random mix of these kinds for one run. */
+    static FaultMix of(Faults faults, SeededRandom random, int nodeCount) {
+        FaultMix mix = new FaultMix(random, nodeCount);
+        for (Faults.Kind kind : faults.kinds()) {
+            boolean isMove = kind == Faults.Kind.MOVE;
+            if (random.chance(faults.kinds().size() == 1 || isMove ? 1 : 0.5)) {
+                int minWeight =
+                        isMove ? 100 : 1; // Many moves fail, because there is no leader or another move is in progress.
+                mix.add(Fault.valueOf(kind.name()), minWeight + random.below(100));
+            }
+        }
+        mix.chooseLeaderBias();
+        return mix;
+    }
 }

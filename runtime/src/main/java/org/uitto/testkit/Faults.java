@@ -85,18 +85,8 @@ public final class Faults {
         return kinds.isEmpty();
     }
 
-    /** Returns a random mix of these kinds for one run. */
-    FaultMix mix(SeededRandom random, int nodeCount) {
-        FaultMix mix = new FaultMix(random, nodeCount);
-        for (Kind kind : kinds) {
-            boolean isMove = kind == Kind.MOVE;
-            if (random.chance(kinds.size() == 1 || isMove ? 1 : 0.5)) {
-                int minWeight =
-                        isMove ? 100 : 1; // Many moves fail, because there is no leader or another move is in progress.
-                mix.add(Fault.valueOf(kind.name()), minWeight + random.below(100));
-            }
-        }
-        mix.chooseLeaderBias();
-        return mix;
+    /** Returns the kinds, in their declared order. */
+    Set<Kind> kinds() {
+        return kinds;
     }
 }

@@ -93,4 +93,19 @@ final class Finding extends AssertionError {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return new Finding(Kind.OTHER, String.valueOf(cause.getMessage()), cause);
     }
+
+    /**
+     * Returns the failure that reports this finding to the user.
+     *
+     * @param original the complete plan of the seed
+     * @param replayCall the call that replays the shrunk plan
+     */
+    TestKitFailure toFailure(String name, RunPlan original, RunPlan shrunk, Story story, String replayCall) {
+        String shrinking = original.toString().equals(shrunk.toString())
+                ? original.toString()
+                : original + ", shrunk to " + shrunk;
+        String message = getMessage() + "\n\nSeed " + original.seed() + " of " + name + ": " + shrinking
+                + ".\nTo replay exactly this run, on one thread: " + replayCall + "\n\n" + story.text();
+        return new TestKitFailure(message, this, shrunk.token(), story);
+    }
 }

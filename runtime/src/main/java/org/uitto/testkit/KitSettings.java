@@ -108,13 +108,4 @@ record KitSettings<Command, Event, State>(
         return new KitSettings<>(
                 name, factory, nodeCount, clientCount, commandsEach, generator, faults, value, script, ending, config);
     }
-
-    /** Returns the random plan of {@code seed}. */
-    RunPlan plan(long seed) {
-        if (nodeCount < 3 && faults.spareNodes() > 0) {
-            throw new IllegalStateException("The replicas of " + name + " can't move if it starts on " + nodeCount
-                    + " nodes: balancing gives each group three. Use nodes(3) or more, or leave out Kind.MOVE.");
-        }
-        return RunPlan.generate(seed, nodeCount, generator.isPresent() ? clientCount : 0, commandsEach, faults);
-    }
 }

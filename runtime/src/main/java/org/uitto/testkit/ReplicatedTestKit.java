@@ -3,15 +3,8 @@ package org.uitto.testkit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,8 +45,6 @@ public final class ReplicatedTestKit<Command, Event, State> {
             "pekko.actor.serializers",
             "pekko.actor.serialization-bindings",
             "pekko.actor.serialization-identifiers");
-
-    private static final long MIN_REPLIED_PERCENT = 10;
 
     private final KitSettings<Command, Event, State> settings;
     private final long firstSeed;
@@ -206,51 +197,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
      * @throws TestKitFailure for the first failing seed, after shrinking its run
      */
     public TestKitReport check(SequentialSemantics<Command> semantics) {
-        long startNanos = System.nanoTime();
-        Tally tally = new Tally();
-        List<HandlerChecker.Applied<Event, State>> earliest = List.of();
-        for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            TestKitRun.Outcome<Event, State> outcome = run(settings.plan(seed), semantics);
-            if (outcome.finding().isPresent()) {
-                TestKitRun.Outcome<Event, State> shortest =
-                        Shrinker.shortest(outcome, smaller -> run(smaller, semantics));
-                throw failure(shortest.finding().orElseThrow(), outcome.plan(), shortest);
-            }
-            tally.add(outcome);
-            earliest = seed == firstSeed ? outcome.applied() : earliest;
-        }
-        requireReplies(tally);
-        if (settings.checksHandlers()) {
-            replayEvents(earliest);
-        }
-        TestKitReport report = tally.report();
-        System.out.println(summaryLine(report, System.nanoTime() - startNanos));
-        return report;
-    }
-
-    /** A history without replies is trivially linearizable, so it proves nothing. Scripts check their own replies. */
-    private void requireReplies(Tally tally) {
-        int askedCount = tally.answeredCount + tally.failureCount;
-        if (settings.generator().isPresent() && tally.answeredCount * 100L < askedCount * MIN_REPLIED_PERCENT) {
-            RunPlan plan = settings.plan(lastSeed);
-            Finding finding = new Finding(
-                    Finding.Kind.NO_ANSWER,
-                    "Only " + tally.answeredCount + " of " + askedCount + " commands for " + settings.name()
-                            + " got a reply, so the runs prove nothing. Fix the cause, or generate more commands that"
-                            + " succeed. The last failure: " + tally.lastFailure);
-            throw failure(finding, plan, plan, new Story(List.of()));
-        }
-    }
-
-    private String summaryLine(TestKitReport report, long nanos) {
-        return String.format(
-                Locale.ROOT,
-                "%s: nothing is wrong in %d runs, with %d commands and %d faults, in %.1f s",
-                settings.name(),
-                report.seedCount(),
-                report.answeredCount() + report.unknownCount(),
-                report.faults().values().stream().mapToInt(Integer::intValue).sum(),
-                nanos / 1e9);
+        return Simulations.get().check(settings, firstSeed, lastSeed, diagrams, semantics);
     }
 
     /**
@@ -262,12 +209,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
      * @throws TestKitFailure if it fails
      */
     public Story replay(String token, SequentialSemantics<Command> semantics) {
-        RunPlan original = settings.plan(RunPlan.seedOf(token));
-        TestKitRun.Outcome<Event, State> outcome = run(original.select(token), semantics);
-        outcome.finding().ifPresent(finding -> {
-            throw failure(finding, original, outcome);
-        });
-        return outcome.story();
+        return Simulations.get().replay(settings, diagrams, token, semantics);
     }
 
     /**
@@ -276,79 +218,13 @@ public final class ReplicatedTestKit<Command, Event, State> {
      * @throws SimulationFailure if it fails
      */
     RaftSimulation.Report report(long seed, SequentialSemantics<Command> semantics) {
-        return new TestKitRun<>(settings, settings.plan(seed), semantics).report();
-    }
-
-    private TestKitRun.Outcome<Event, State> run(RunPlan plan, SequentialSemantics<Command> semantics) {
-        return new TestKitRun<>(settings, plan, semantics).run();
-    }
-
-    private TestKitFailure failure(Finding finding, RunPlan original, TestKitRun.Outcome<Event, State> outcome) {
-        writeDiagrams(original.seed(), outcome.story());
-        return failure(finding, original, outcome.plan(), outcome.story());
-    }
-
-    private TestKitFailure failure(Finding finding, RunPlan original, RunPlan shrunk, Story story) {
-        String replayCall = "replay(\"" + shrunk.token() + "\", ...)";
-        return new TestKitFailure(settings.name(), finding, original, shrunk, story, replayCall);
-    }
-
-    private void writeDiagrams(long seed, Story story) {
-        if (diagrams == null) {
-            return;
-        }
-        try {
-            Files.createDirectories(diagrams);
-            String name = settings.name().replaceAll("[^A-Za-z0-9_-]", "_") + "-" + seed;
-            Files.writeString(diagrams.resolve(name + ".txt"), story.text());
-            Files.writeString(diagrams.resolve(name + ".svg"), story.svg());
-        } catch (IOException e) {
-            throw new UncheckedIOException("The diagrams can't be written to " + diagrams, e);
-        }
-    }
-
-    /** Replays the first seed's events after some real time has passed, to detect handlers that read a coarse clock. */
-    private void replayEvents(List<HandlerChecker.Applied<Event, State>> applied) {
-        World world = World.ofSeed(firstSeed);
-        ValueComparator values =
-                new ValueComparator(world.boot(settings.config()).system());
-        List<Finding> found = new ArrayList<>();
-        TestKitRun.reapply(settings, values, applied, "after all seeds had run", found);
-        if (!found.isEmpty()) {
-            RunPlan plan = settings.plan(firstSeed);
-            throw failure(found.get(0), plan, plan, new Story(List.of()));
-        }
+        return Simulations.get().run(settings, seed, semantics);
     }
 
     private static void requireRange(String what, int count, int min, int max) {
         if (count < min || count > max) {
             throw new IllegalArgumentException(
                     "The number of " + what + " must be from " + min + " to " + max + ", not " + count);
-        }
-    }
-
-    /** Sums up the runs. */
-    private static final class Tally {
-        private int seedCount;
-        private int answeredCount;
-        private int unknownCount;
-        private int undecidedCount;
-        private int failureCount;
-        private String lastFailure = "";
-        private final Map<Faults.Kind, Integer> faults = new EnumMap<>(Faults.Kind.class);
-
-        void add(TestKitRun.Outcome<?, ?> outcome) {
-            seedCount++;
-            answeredCount += outcome.answeredCount();
-            unknownCount += outcome.unknownCount();
-            failureCount += outcome.failures().size();
-            outcome.failures().forEach(failure -> lastFailure = failure);
-            undecidedCount += outcome.isUndecided() ? 1 : 0;
-            outcome.faults().forEach((kind, count) -> faults.merge(kind, count, Integer::sum));
-        }
-
-        TestKitReport report() {
-            return new TestKitReport(seedCount, answeredCount, unknownCount, undecidedCount, faults);
         }
     }
 }

@@ -63,7 +63,7 @@ record RunPlan(
     }
 
     private static List<PlannedFault> generateFaults(SeededRandom random, int nodeCount, Faults faults) {
-        FaultMix mix = faults.mix(random, nodeCount);
+        FaultMix mix = FaultMix.of(faults, random, nodeCount);
         long longestPause = random.between(50, 2_000);
         List<PlannedFault> planned = new ArrayList<>();
         for (long at = random.between(200, 1_500); !mix.isEmpty() && at < FAULT_PERIOD_MILLIS; ) {

@@ -1,14 +1,13 @@
 package org.uitto.testkit;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 
@@ -19,30 +18,24 @@ import org.uitto.replicated.ReplicationException;
  *
  * @param <Command> the actor's command type
  */
-public final class ScriptedRun<Command> {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+public abstract class ScriptedRun<Command> {
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_ATTEMPTS = 10;
 
     private final World world;
     private final List<NodeId> nodes;
-    private final SimulatedClients<Command> clients;
-    private final FaultInjector faults;
-    private final ReplicaMonitor replicas;
-    private final StateCorruptor corruptor;
 
-    ScriptedRun(
-            World world,
-            List<NodeId> nodes,
-            SimulatedClients<Command> clients,
-            FaultInjector faults,
-            ReplicaMonitor replicas,
-            StateCorruptor corruptor) {
+    /** Called by the test kit. */
+    @InternalApi
+    protected ScriptedRun(World world, List<NodeId> nodes) {
         this.world = world;
         this.nodes = nodes;
-        this.clients = clients;
-        this.faults = faults;
-        this.replicas = replicas;
-        this.corruptor = corruptor;
+    }
+
+    /** Wraps the result of a command. */
+    @InternalApi
+    protected final <R> Asked<R> asked(CompletableFuture<Object> result) {
+        return new Asked<>(world, result);
     }
 
     /** Returns the nodes: {@code n1}, {@code n2} and so on. */
@@ -55,15 +48,7 @@ public final class ScriptedRun<Command> {
      *
      * @throws AssertionError if there is none within a minute of virtual time
      */
-    public NodeId leader() {
-        for (Duration waited = Duration.ZERO; waited.compareTo(TIMEOUT) < 0; waited = waited.plusMillis(100)) {
-            replicas.refresh();
-            if (replicas.leader().isPresent()) {
-                return replicas.leader().get();
-            }
-        }
-        throw new AssertionError("No node leads after " + TIMEOUT.toSeconds() + " s");
-    }
+    public abstract NodeId leader();
 
     /** Returns a running node other than the leader. Advances time until there is a leader, as {@link #leader} does. */
     public NodeId follower() {
@@ -80,14 +65,7 @@ public final class ScriptedRun<Command> {
      * @param client any name; each client has its own machine, with this name in the network
      * @param command creates the command from the reference to reply to
      */
-    public <R> Asked<R> ask(String client, Function<ActorRef<R>, Command> command) {
-        if (!clients.isStarted(client)) {
-            clients.start(client, () -> {});
-            world.runUntil(() -> clients.isStarted(client), TIMEOUT);
-        }
-        CompletionStage<Object> result = clients.ask(client, replyTo -> command.apply(replyTo.narrow()), outcome -> {});
-        return new Asked<>(world, result.toCompletableFuture());
-    }
+    public abstract <R> Asked<R> ask(String client, Function<ActorRef<R>, Command> command);
 
     /**
      * Sends a command from a client, and waits for the reply. Retries a command that had no effect because there was no
@@ -120,89 +98,56 @@ public final class ScriptedRun<Command> {
     }
 
     /** Crashes the node. */
-    public void crash(NodeId node) {
-        faults.crash(node);
-    }
+    public abstract void crash(NodeId node);
 
     /** Restarts a crashed node with the data on its disk. */
-    public void restart(NodeId node) {
-        faults.start(node);
-    }
+    public abstract void restart(NodeId node);
 
     /** Pauses the node, as a long garbage collection would. */
-    public void pause(NodeId node) {
-        faults.pause(node);
-    }
+    public abstract void pause(NodeId node);
 
     /** Resumes a paused node. */
-    public void resume(NodeId node) {
-        faults.resume(node);
-    }
+    public abstract void resume(NodeId node);
 
     /** Partitions the network between {@code side} and the other nodes. Clients reach both sides. */
-    public void partition(NodeId... side) {
-        List<NodeId> one = Arrays.asList(side);
-        faults.partition(one, nodes.stream().filter(node -> !one.contains(node)).toList());
-    }
+    public abstract void partition(NodeId... side);
 
     /** Isolates a node from the other nodes and from all clients. */
-    public void isolate(NodeId node) {
-        faults.isolate(node);
-    }
+    public abstract void isolate(NodeId node);
 
     /** Drops all messages from {@code from} to {@code to}, but not those in the opposite direction. */
-    public void cut(NodeId from, NodeId to) {
-        faults.cut(from, to);
-    }
+    public abstract void cut(NodeId from, NodeId to);
 
     /** Delays the messages from {@code from} to {@code to} by {@code extra}. */
-    public void slow(NodeId from, NodeId to, Duration extra) {
-        faults.slowLink(from, to, extra);
-    }
+    public abstract void slow(NodeId from, NodeId to, Duration extra);
 
     /** Removes all partitions and delays from the network. */
-    public void heal() {
-        faults.heal();
-    }
+    public abstract void heal();
 
     /** Makes the node's disk {@code factor} times slower than it is now. */
-    public void slowDisk(NodeId node, int factor) {
-        faults.slowDisk(node, factor);
-    }
+    public abstract void slowDisk(NodeId node, int factor);
 
     /** Makes the node's disk hang until {@link #releaseDisk}. */
-    public void stallDisk(NodeId node) {
-        faults.stallDisk(node);
-    }
+    public abstract void stallDisk(NodeId node);
 
     /** Makes the node's disk work again. */
-    public void releaseDisk(NodeId node) {
-        faults.releaseDisk(node);
-    }
+    public abstract void releaseDisk(NodeId node);
 
     /** Crashes the node and wipes its disk. A group tolerates this on a minority of its nodes. */
-    public void loseDisk(NodeId node) {
-        faults.loseDisk(node);
-    }
+    public abstract void loseDisk(NodeId node);
 
     /**
      * Corrupts the replica's state: it skips the next event that would change the state, as after a memory error. It
      * then diverges from the others until they detect that and replace its state, which must happen before the run
      * ends. Until then, a corrupted leader replies from its wrong state.
      */
-    public void spoilState(NodeId node) {
-        corruptor.corrupt(node);
-    }
+    public abstract void spoilState(NodeId node);
 
     /** Makes the node's clock jump ahead. */
-    public void jumpClock(NodeId node, Duration ahead) {
-        faults.jump(node, ahead);
-    }
+    public abstract void jumpClock(NodeId node, Duration ahead);
 
     /** Asks the leader to transfer leadership. */
-    public void handOver() {
-        faults.handOver();
-    }
+    public abstract void handOver();
 
     /** Returns whether the node is up, even if it is paused. */
     public boolean isUp(NodeId node) {

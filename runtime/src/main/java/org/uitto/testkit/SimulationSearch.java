@@ -120,7 +120,7 @@ public final class SimulationSearch {
     private record OperatorTarget() implements Target {
         @Override
         public RaftSimulation.Report run(long seed) {
-            return OperatorSimulation.run(seed);
+            return Simulations.get().runOperators(seed);
         }
 
         @Override

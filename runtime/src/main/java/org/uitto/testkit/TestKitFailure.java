@@ -1,5 +1,7 @@
 package org.uitto.testkit;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Signals that the test kit has found a bug in a replicated actor. The message describes the bug, tells how to replay
  * the run, and shows its sequence diagram.
@@ -11,16 +13,12 @@ public final class TestKitFailure extends AssertionError {
     private final String token;
     private final transient Story story;
 
-    /**
-     * Creates the failure.
-     *
-     * @param original the complete plan of the seed
-     * @param replayCall the call that replays the shrunk plan
-     */
-    TestKitFailure(String name, Finding finding, RunPlan original, RunPlan shrunk, Story story, String replayCall) {
-        super(describe(name, finding, original, shrunk, story, replayCall), finding);
+    /** Creates the failure from the finding that caused it. */
+    @InternalApi
+    public TestKitFailure(String message, Throwable finding, String token, Story story) {
+        super(message, finding);
         this.what = String.valueOf(finding.getMessage());
-        this.token = shrunk.token();
+        this.token = token;
         this.story = story;
     }
 
@@ -37,14 +35,5 @@ public final class TestKitFailure extends AssertionError {
     /** Returns the sequence diagram of the shrunk run. */
     public Story story() {
         return story;
-    }
-
-    private static String describe(
-            String name, Finding finding, RunPlan original, RunPlan shrunk, Story story, String replayCall) {
-        String shrinking = original.toString().equals(shrunk.toString())
-                ? original.toString()
-                : original + ", shrunk to " + shrunk;
-        return finding.getMessage() + "\n\nSeed " + original.seed() + " of " + name + ": " + shrinking
-                + ".\nTo replay exactly this run, on one thread: " + replayCall + "\n\n" + story.text();
     }
 }

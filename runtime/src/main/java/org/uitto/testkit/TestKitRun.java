@@ -152,7 +152,7 @@ final class TestKitRun<Command, Event, State> {
             throw new SimulationFailure(world, finding);
         });
         int operationCount = clients.operations().size();
-        return RaftSimulation.Report.of(cluster, counts(), operationCount, outcome.isUndecided(), coverage);
+        return RaftRun.report(cluster, counts(), operationCount, outcome.isUndecided(), coverage);
     }
 
     private Map<Fault, Integer> counts() {
@@ -258,7 +258,7 @@ final class TestKitRun<Command, Event, State> {
     private void runScript(Consumer<ScriptedRun<Command>> script) {
         replicas.awaitAgreement(RECOVERY_TIMEOUT);
         try {
-            script.accept(new ScriptedRun<>(world, nodes, clients, faults, replicas, corruptor));
+            script.accept(new ScriptDriver<>(world, nodes, clients, faults, replicas, corruptor));
         } catch (AssertionError e) {
             throw e instanceof Finding ? e : new Finding(Kind.SCRIPT_FAILED, "The script failed: " + e.getMessage(), e);
         }

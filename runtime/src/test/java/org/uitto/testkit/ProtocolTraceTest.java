@@ -19,12 +19,12 @@ import org.uitto.testkit.TraceEvent.State;
 /** The trace of a run, and that what reads it would notice if it were wrong. */
 class ProtocolTraceTest {
     private static final int COUNT = 400;
-    private static final List<TraceEvent> TRACE = ProtocolTraceRun.events(1, COUNT, InjectedBug.NONE);
+    private static final List<TraceEvent> TRACE = ProtocolTraceRecorder.events(1, COUNT, InjectedBug.NONE);
 
     @Test
     void tellsOfAnElectionReplicationACrashAndARestartUnderEverySeed() {
         for (long seed = 1; seed <= 40; seed++) {
-            List<TraceEvent> trace = ProtocolTraceRun.events(seed, COUNT, InjectedBug.NONE);
+            List<TraceEvent> trace = ProtocolTraceRecorder.events(seed, COUNT, InjectedBug.NONE);
 
             TraceSpecification.validate(trace);
 
@@ -54,14 +54,14 @@ class ProtocolTraceTest {
 
     @Test
     void isTheSameEachTime() {
-        assertEquals(TRACE, ProtocolTraceRun.events(1, COUNT, InjectedBug.NONE));
+        assertEquals(TRACE, ProtocolTraceRecorder.events(1, COUNT, InjectedBug.NONE));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {ProtocolTraceRun.MIN_EVENTS, ProtocolTraceRun.MAX_EVENTS})
     void holdsAllOfItInFewEventsAndInMany(int count) {
         for (long seed = 1; seed <= 10; seed++) {
-            List<TraceEvent> trace = ProtocolTraceRun.events(seed, count, InjectedBug.NONE);
+            List<TraceEvent> trace = ProtocolTraceRecorder.events(seed, count, InjectedBug.NONE);
 
             TraceSpecification.validate(trace);
 

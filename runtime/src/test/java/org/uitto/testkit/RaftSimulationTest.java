@@ -67,7 +67,7 @@ class RaftSimulationTest {
     @Test
     void runsWhatASeedHasDrawnAgainStepByStepTheSame() {
         for (long seed = 1; seed <= REPEATED_SEEDS; seed++) {
-            List<RaftSimulation.Report> both = RaftSimulation.runTwice(seed);
+            List<RaftSimulation.Report> both = RaftRun.runTwice(seed);
 
             assertEquals(both.get(0), both.get(1));
         }

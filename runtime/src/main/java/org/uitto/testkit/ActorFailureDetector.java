@@ -5,6 +5,7 @@ import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.dispatch.sysmsg.Failed;
 import org.apache.pekko.dispatch.sysmsg.SystemMessage;
 import org.apache.pekko.event.Logging;
+import org.uitto.testkit.internal.support.ActorFailure;
 
 /**
  * Fails the run on exceptions that Pekko would handle silently. An actor's exception is detected by the {@code Failed}

@@ -21,6 +21,7 @@ import org.uitto.core.LeaderRules;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.RoleState;
 import org.uitto.core.Rules;
+import org.uitto.testkit.internal.support.Fault;
 
 /**
  * Counts how often simulated runs have reached each rule, message, role change and fault, and knows which ones exist.
@@ -41,12 +42,12 @@ public final class Coverage {
     }
 
     /** The term of a message, relative to its receiver's. */
-    enum Term {
+    public enum Term {
         EARLIER,
         SAME,
         LATER;
 
-        static Term of(long theirs, long own) {
+        public static Term of(long theirs, long own) {
             return theirs < own ? EARLIER : theirs == own ? SAME : LATER;
         }
 
@@ -66,7 +67,7 @@ public final class Coverage {
     }
 
     /** Increments the count of {@code point}. */
-    void count(Kind kind, String point) {
+    public void count(Kind kind, String point) {
         of(kind).merge(point, 1L, Long::sum);
     }
 
@@ -116,16 +117,16 @@ public final class Coverage {
     /** The cache key of a name, which is looked up millions of times and built once. */
     private record NameKey(Kind kind, String first, String second, Term term) {}
 
-    static String rule(String role, String rule) {
+    public static String rule(String role, String rule) {
         return NAMES.computeIfAbsent(new NameKey(Kind.RULE, role, rule, Term.SAME), missing -> role + "." + rule);
     }
 
-    static String message(String role, String message, Term term) {
+    public static String message(String role, String message, Term term) {
         return NAMES.computeIfAbsent(
                 new NameKey(Kind.MESSAGE, role, message, term), missing -> role + " " + message + " " + term.words);
     }
 
-    static String change(String before, String after) {
+    public static String change(String before, String after) {
         return before + " to " + after;
     }
 

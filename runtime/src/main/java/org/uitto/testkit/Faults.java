@@ -77,16 +77,16 @@ public final class Faults {
     }
 
     /** Returns the number of spare nodes. */
-    int spareNodes() {
+    public int spareNodes() {
         return kinds.contains(Kind.MOVE) ? SPARE_NODES : 0;
     }
 
-    boolean isNone() {
+    public boolean isNone() {
         return kinds.isEmpty();
     }
 
     /** Returns the kinds, in their declared order. */
-    Set<Kind> kinds() {
+    public Set<Kind> kinds() {
         return kinds;
     }
 }

@@ -16,7 +16,7 @@ import org.uitto.replicated.ReplicatedBehavior;
  * @param script runs first in each run
  * @param ending runs last in each run
  */
-record KitSettings<Command, Event, State>(
+public record KitSettings<Command, Event, State>(
         String name,
         Function<ActorSystem<?>, ReplicatedBehavior<Command, Event, State>> factory,
         int nodeCount,
@@ -28,14 +28,14 @@ record KitSettings<Command, Event, State>(
         Optional<Consumer<ScriptedRun<Command>>> script,
         Optional<Consumer<ScriptedRun<Command>>> ending,
         SimulationConfig config) {
-    enum HandlerChecks {
+    public enum HandlerChecks {
         FULL,
         /** Event handlers may change the state in place. */
         MUTABLE_STATE_ALLOWED,
         NONE
     }
 
-    boolean checksHandlers() {
+    public boolean checksHandlers() {
         return checks != HandlerChecks.NONE;
     }
 

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.testkit.internal.support.SentCommand;
+import org.uitto.testkit.internal.support.ValueComparator;
 
 /** The sequential models against which a {@link ReplicatedTestKit} can check client histories for linearizability. */
 public final class Models {
@@ -27,7 +29,7 @@ public final class Models {
     public static <Command> SequentialSemantics<Command> sequential(Function<? super Command, ?> part) {
         return new SequentialSemantics<>() {
             @Override
-            LinearizabilityVerdict check(
+            public LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,
@@ -42,7 +44,7 @@ public final class Models {
     public static <State, Command> SequentialSemantics<Command> of(SequentialModel<State, Command, Object> model) {
         return new SequentialSemantics<>() {
             @Override
-            LinearizabilityVerdict check(
+            public LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,
@@ -60,7 +62,7 @@ public final class Models {
     public static <Command> SequentialSemantics<Command> none() {
         return new SequentialSemantics<>() {
             @Override
-            LinearizabilityVerdict check(
+            public LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,

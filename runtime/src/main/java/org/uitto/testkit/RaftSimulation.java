@@ -2,6 +2,7 @@ package org.uitto.testkit;
 
 import java.util.Map;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.testkit.internal.support.InjectedBug;
 
 /**
  * One run of the Raft simulation: replicas on one, three or five nodes, with clients and a period of faults. After the

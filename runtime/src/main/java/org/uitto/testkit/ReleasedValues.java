@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.uitto.kryo.Omission;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
+import org.uitto.testkit.internal.support.ValueFormatter;
 
 /**
  * A golden-file test of serialization compatibility: checks that today's classes can read the commands, events and

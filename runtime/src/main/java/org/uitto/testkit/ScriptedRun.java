@@ -19,7 +19,7 @@ import org.uitto.replicated.ReplicationException;
  * @param <Command> the actor's command type
  */
 public abstract class ScriptedRun<Command> {
-    static final Duration TIMEOUT = Duration.ofMinutes(1);
+    public static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_ATTEMPTS = 10;
 
     private final World world;

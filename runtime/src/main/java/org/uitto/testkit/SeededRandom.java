@@ -16,7 +16,7 @@ public final class SeededRandom implements RandomGenerator {
     }
 
     /** Returns the stream {@code name} of {@code seed}. */
-    static SeededRandom named(long seed, String name) {
+    public static SeededRandom named(long seed, String name) {
         long hash = mix(seed + GOLDEN_GAMMA);
         for (int i = 0; i < name.length(); i++) {
             hash = mix(hash + name.charAt(i) + GOLDEN_GAMMA);
@@ -25,7 +25,7 @@ public final class SeededRandom implements RandomGenerator {
     }
 
     /** Mixes the bits of {@code value}: the finalizer of SplitMix64 (Stafford's variant 13). */
-    static long mix(long value) {
+    public static long mix(long value) {
         long z = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
         return z ^ (z >>> 31);

@@ -2,6 +2,9 @@ package org.uitto.testkit;
 
 import java.util.List;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.testkit.internal.support.SentCommand;
+import org.uitto.testkit.internal.support.ValueComparator;
+import org.uitto.testkit.internal.support.ValueFormatter;
 
 /**
  * The behavior of a replicated actor when its commands run one at a time. A group of its replicas must be
@@ -13,21 +16,21 @@ public abstract class SequentialSemantics<Command> {
     SequentialSemantics() {}
 
     /** Checks a history of commands to a group of {@code behavior}, comparing replies with {@code values}. */
-    abstract LinearizabilityVerdict check(
+    public abstract LinearizabilityVerdict check(
             ReplicatedBehavior<? super Command, ?, ?> behavior,
             ValueComparator values,
             List<Operation<SentCommand<Command>, Reply>> history,
             long stepLimit);
 
     /** A reply, with equality defined by {@link ValueComparator}. */
-    static final class Reply {
+    public static final class Reply {
         /** The placeholder for a command that gets no reply. */
         private static final Object NO_REPLY = "no reply";
 
         private final Object message;
         private final ValueComparator values;
 
-        Reply(Object message, ValueComparator values) {
+        public Reply(Object message, ValueComparator values) {
             this.message = message;
             this.values = values;
         }

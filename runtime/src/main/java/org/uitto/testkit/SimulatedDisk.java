@@ -11,6 +11,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.internal.support.DiskRequest;
+import org.uitto.testkit.internal.support.SimulatedCorruption;
+import org.uitto.testkit.internal.support.StoredEvents;
 
 /**
  * The disk of one node, with everything that its actors have persisted. Requests are served in order. A sync makes all
@@ -101,7 +104,7 @@ public final class SimulatedDisk {
     }
 
     /** Cancels a pending misdirection, and returns whether a write was misdirected since the last call. */
-    boolean endMisdirection() {
+    public boolean endMisdirection() {
         boolean was = misdirected;
         misdirecting = false;
         misdirected = false;
@@ -109,7 +112,7 @@ public final class SimulatedDisk {
     }
 
     /** Ends all faults of the disk. Lost data stays lost. */
-    void heal() {
+    public void heal() {
         failWrites(false);
         fill(false);
         misdirecting = false;
@@ -117,7 +120,7 @@ public final class SimulatedDisk {
     }
 
     /** Sets a hook that runs before each write is queued, and may crash the node. */
-    void beforeEachWrite(Runnable hook) {
+    public void beforeEachWrite(Runnable hook) {
         beforeEachWrite = hook;
     }
 
@@ -206,24 +209,24 @@ public final class SimulatedDisk {
     }
 
     /** Returns the durable snapshots, by persistence id and sequence number. */
-    Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots() {
+    public Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots() {
         return snapshots;
     }
 
     /** Returns the durable events of {@code persistenceId}, or throws if they are corrupt. */
-    StoredEvents readable(String persistenceId) {
+    public StoredEvents readable(String persistenceId) {
         if (corruptIds.contains(persistenceId)) {
             throw new SimulatedCorruption(persistenceId);
         }
         return events(persistenceId);
     }
 
-    StoredEvents events(String persistenceId) {
+    public StoredEvents events(String persistenceId) {
         return stored.computeIfAbsent(persistenceId, missing -> new StoredEvents());
     }
 
     /** Queues a request. */
-    void submit(DiskRequest<?> request) {
+    public void submit(DiskRequest<?> request) {
         boolean up = world.node(node).isUp();
         if (up && request.isWrite()) {
             beforeEachWrite.run();

@@ -34,7 +34,7 @@ public final class SimulatedDisks {
         this.nodeOf = rule;
     }
 
-    SimulatedDisk forPersistenceId(String persistenceId) {
+    public SimulatedDisk forPersistenceId(String persistenceId) {
         return of(nodeOf.apply(persistenceId));
     }
 

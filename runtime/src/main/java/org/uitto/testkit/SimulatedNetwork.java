@@ -83,7 +83,7 @@ public final class SimulatedNetwork {
     }
 
     /** Sets a hook that runs before each message of a running sender is sent, and may crash the sender. */
-    void beforeEach(BiConsumer<NodeId, Object> hook) {
+    public void beforeEach(BiConsumer<NodeId, Object> hook) {
         beforeEach = hook;
     }
 

@@ -13,6 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.Logging;
+import org.uitto.testkit.internal.support.ActorKiller;
+import org.uitto.testkit.internal.support.LogSilencer;
 import scala.Function0;
 import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;

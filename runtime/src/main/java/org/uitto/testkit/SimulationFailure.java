@@ -9,7 +9,7 @@ public final class SimulationFailure extends RuntimeException {
 
     private final long seed;
 
-    SimulationFailure(World world, Throwable cause) {
+    public SimulationFailure(World world, Throwable cause) {
         super(describe(world, cause), cause);
         this.seed = world.seed();
     }

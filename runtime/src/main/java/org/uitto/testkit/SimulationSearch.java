@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.testkit.internal.support.InjectedBug;
 
 /**
  * Runs many seeds of {@link RaftSimulation} or of a {@link ReplicatedTestKit} on several threads, until the number of

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.testkit.internal.support.InjectedBug;
 
 /**
  * The simulation runs that the public types of this package start. The runs depend on this package, so their
@@ -16,7 +17,7 @@ public abstract class Simulations {
 
     static Simulations get() {
         try {
-            return Class.forName("org.uitto.testkit.DefaultSimulations")
+            return Class.forName("org.uitto.testkit.internal.DefaultSimulations")
                     .asSubclass(Simulations.class)
                     .getConstructor()
                     .newInstance();

@@ -37,11 +37,11 @@ public final class Story {
      */
     public record Step(long nanos, Kind kind, Optional<String> lane, Optional<String> to, String text) {}
 
-    Story(List<String> nodes) {
+    public Story(List<String> nodes) {
         lanes.addAll(nodes);
     }
 
-    void addClient(String name) {
+    public void addClient(String name) {
         lanes.add(clientCount++, name);
     }
 
@@ -60,15 +60,15 @@ public final class Story {
         return leftOut;
     }
 
-    void message(long nanos, String from, String to, String text) {
+    public void message(long nanos, String from, String to, String text) {
         add(new Step(nanos, Kind.MESSAGE, Optional.of(from), Optional.of(to), text));
     }
 
-    void note(long nanos, Kind kind, String lane, String text) {
+    public void note(long nanos, Kind kind, String lane, String text) {
         add(new Step(nanos, kind, Optional.of(lane), Optional.empty(), text));
     }
 
-    void noteForAll(long nanos, String text) {
+    public void noteForAll(long nanos, String text) {
         add(new Step(nanos, Kind.FAULT, Optional.empty(), Optional.empty(), text));
     }
 

@@ -10,6 +10,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.Mailbox;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.internal.support.RandomSeeder;
+import org.uitto.testkit.internal.support.SimulatedCorruption;
 
 /**
  * A deterministic simulation: one thread, a virtual clock, and at each step one runnable task, chosen by the seed. A
@@ -56,7 +58,7 @@ public final class World {
     }
 
     /** Creates a world with the same seed but another order of concurrent events; 0 is the default order. */
-    static World ofSeed(long seed, int interleaving) {
+    public static World ofSeed(long seed, int interleaving) {
         return new World(seed, interleaving);
     }
 
@@ -86,7 +88,7 @@ public final class World {
     }
 
     /** Like {@link #random}, for choices that affect the order of events. Each interleaving has its own stream. */
-    SeededRandom orderingRandom(String name) {
+    public SeededRandom orderingRandom(String name) {
         return random(interleaving == 0 ? name : name + " of lot " + interleaving);
     }
 
@@ -193,11 +195,11 @@ public final class World {
     }
 
     /** Makes callbacks of futures, and the timers that they set, belong to no node. By default they belong to the node that completed the future. */
-    void detachCallbacks() {
+    public void detachCallbacks() {
         areCallbacksDetached = true;
     }
 
-    void execute(Runnable task) {
+    public void execute(Runnable task) {
         requireOwnThread();
         if (task instanceof Mailbox mailbox) {
             Incarnation owner = registry.ownerOf(mailbox);
@@ -223,7 +225,7 @@ public final class World {
     }
 
     /** Returns the number of runnable tasks. */
-    int runnableCount() {
+    public int runnableCount() {
         return runnable.size();
     }
 
@@ -264,7 +266,7 @@ public final class World {
     }
 
     /** Returns whether the actor at {@code path} belongs to a crashed incarnation. */
-    boolean isCrashed(ActorPath path) {
+    public boolean isCrashed(ActorPath path) {
         Incarnation owner = registry.ownerOf(path);
         return owner != null && owner.isDead();
     }

@@ -4,7 +4,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;
 
 /** Passes the world to the components that Pekko creates by reflection. */
-final class WorldSetup extends Setup {
+public final class WorldSetup extends Setup {
     private final World world;
 
     WorldSetup(World world) {
@@ -12,7 +12,7 @@ final class WorldSetup extends Setup {
     }
 
     /** Returns the world of the system with these settings. */
-    static World worldOf(ActorSystem.Settings settings) {
+    public static World worldOf(ActorSystem.Settings settings) {
         return settings.setup()
                 .get(WorldSetup.class)
                 .orElseThrow(() -> new IllegalStateException("The actor system is not part of a simulated world:"

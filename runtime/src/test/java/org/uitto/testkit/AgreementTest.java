@@ -27,6 +27,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.ChangeReply.Refused;
 import org.uitto.role.internal.RaftSettings;
+import org.uitto.testkit.internal.run.RegisterStore;
 
 /** A group whose nodes are updated from one version to the next, one after the other, until it agrees on that. */
 class AgreementTest extends ScriptedGroup {

@@ -20,6 +20,8 @@ import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.support.StateCorruptor;
 
 /** A divergent state gets into a snapshot while a third node is down, so that no majority can replace it. Nothing is written afterwards. */
 class DivergentSnapshotTest extends ScriptedGroup {

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.uitto.testkit.internal.run.RunSetup;
+import org.uitto.testkit.internal.support.Fault;
 
 /** What the runs are made of. */
 class FaultDrawsTest {

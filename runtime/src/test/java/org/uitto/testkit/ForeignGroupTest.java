@@ -13,6 +13,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.ForeignNodes;
+import org.uitto.testkit.internal.run.RegisterStore;
 
 /**
  * A cluster is rebuilt on n1, n2 and n3, and n4 and n5 return with the data of the earlier one. The Raft invariants of the new group are checked at

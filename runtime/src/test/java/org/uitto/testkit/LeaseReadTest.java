@@ -21,6 +21,10 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.LinearizabilityVerdict.Violation;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.SimulatedClient;
+import org.uitto.testkit.internal.run.Workload;
 
 /**
  * Reads by lease (thesis §6.4.1) from a leader that is cut off from the others again and again, by a client that does not know

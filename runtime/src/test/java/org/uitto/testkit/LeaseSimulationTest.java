@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.lease.SimulatedHolder;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /**
  * Three machines that want one lease, and three members that keep it, under faults drawn from a seed: members die, hang and

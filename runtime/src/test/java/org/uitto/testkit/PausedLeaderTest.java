@@ -18,6 +18,8 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.proxy.Read;
 import org.uitto.role.internal.RaftSettings;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.run.RegisterStore;
 
 /** A leader that stands still, as in a long collection of garbage, and goes on as if nothing had been. */
 class PausedLeaderTest extends ScriptedGroup {

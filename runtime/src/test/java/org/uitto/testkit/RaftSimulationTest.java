@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.testkit.internal.run.RaftRun;
 
 /**
  * The simulation over many seeds, and whether it would notice. A longer search: {@code -Duitto.simulation.seeds=100000} and

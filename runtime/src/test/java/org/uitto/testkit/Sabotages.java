@@ -15,6 +15,7 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.LogView;
+import org.uitto.testkit.internal.support.InjectedBug;
 
 /** Rules broken on purpose, each as some real system has shipped it. */
 enum Sabotages implements InjectedBug {

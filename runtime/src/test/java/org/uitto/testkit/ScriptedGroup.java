@@ -29,6 +29,8 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.run.RegisterStore;
 
 /** A simulated group, of three if nothing else is said, with a client, which a test takes through a story. The invariants are checked at every step. */
 abstract class ScriptedGroup {

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.internal.run.RegisterStore;
 
 /**
  * A group has moved, and all of its first members start again with empty disks. A second bootstrap breaks the Raft invariants, which are checked at

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Session expiry after a leader whose clock was a year ahead. */
 class SessionsAfterWrongClockTest extends ScriptedGroup {

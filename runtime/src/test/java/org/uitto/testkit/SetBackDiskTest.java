@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.internal.run.RegisterStore;
 
 /** Disks on which there is something else than their nodes left there: old copies, and the data of a group that was given up. */
 class SetBackDiskTest extends ScriptedGroup {

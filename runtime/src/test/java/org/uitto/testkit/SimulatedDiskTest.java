@@ -21,6 +21,7 @@ import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.internal.support.SimulatedCorruption;
 import scala.Option;
 
 /** What a persistent actor gets from its disk, and what is left of it after a death. */

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
+import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.support.StateCorruptor;
 
 /** A replica whose state has come to differ from the others' is found within seconds, and gets theirs. */
 class SpoiledStateTest extends ScriptedGroup {

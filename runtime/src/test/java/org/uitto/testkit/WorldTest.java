@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
+import org.uitto.testkit.internal.support.RandomSeeder;
 
 /** Time, order and failure in a world. */
 class WorldTest {

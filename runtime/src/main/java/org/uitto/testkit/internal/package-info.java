@@ -1,0 +1,5 @@
+/** TODO */
+@NullMarked
+package org.uitto.testkit.internal;
+
+import org.jspecify.annotations.NullMarked;

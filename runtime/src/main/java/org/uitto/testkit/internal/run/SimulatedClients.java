@@ -1,0 +1,194 @@
+package org.uitto.testkit.internal.run;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.Stages;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.testkit.History;
+import org.uitto.testkit.Operation;
+import org.uitto.testkit.SequentialSemantics.Reply;
+import org.uitto.testkit.Story;
+import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.Finding;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.support.SentCommand;
+import org.uitto.testkit.internal.support.ValueComparator;
+import org.uitto.testkit.internal.support.ValueFormatter;
+
+/**
+ * The clients of one test kit run, and their history. Each runs on its own machine, with a proxy of the replicated
+ * actor.
+ */
+final class SimulatedClients<Command> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Matches the reasons of {@code ValueCodec} and {@code RoundTripCheck}, which reach a client only as text. */
+    private static final Pattern SERIALIZATION_FAILURE = Pattern.compile("A value of class \\S+ cannot be serialized"
+            + "|A value of serializer .* cannot be read"
+            + "|The (event|state|reply) \\S+ (would not be|cannot be stored and|cannot be used after it is) read back");
+
+    private final World world;
+    private final ActorSystem<?> system;
+    private final SimulatedCluster cluster;
+    private final ValueComparator values;
+    private final Story story;
+    private final History<SentCommand<Command>, Reply> history;
+    private final Map<String, ActorRef<Object>> proxies = new HashMap<>();
+    private final Map<ActorRef<?>, PendingCommand> pending = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
+    private int sentCount;
+    private int repliedCount;
+    private int unknownCount;
+
+    SimulatedClients(SimulatedCluster cluster, ValueComparator values, Story story) {
+        this.world = cluster.world();
+        this.system = values.system();
+        this.cluster = cluster;
+        this.values = values;
+        this.story = story;
+        this.history = new History<>(world::nowNanos);
+    }
+
+    /** Starts the client's machine. */
+    void start(String client, Runnable started) {
+        story.addClient(client);
+        cluster.startClient(new NodeId(client), proxy -> {
+            proxies.put(client, proxy);
+            started.run();
+        });
+    }
+
+    boolean isStarted(String client) {
+        return proxies.containsKey(client);
+    }
+
+    /**
+     * Sends a command from a client.
+     *
+     * @param command creates the command from the reference to reply to
+     * @param onComplete receives the outcome
+     */
+    CompletionStage<Object> ask(
+            String client, Function<ActorRef<Object>, Command> command, Consumer<Operation.Outcome> onComplete) {
+        ActorRef<Object> proxy = proxies.get(client);
+        if (proxy == null) {
+            throw new IllegalStateException("Client " + client + " has not started");
+        }
+        PendingCommand pendingCommand = new PendingCommand(client);
+        CompletionStage<Object> result = Stages.direct(AskPattern.<Object, Object>ask(
+                proxy,
+                replyRef -> pendingCommand.register(command.apply(replyRef), replyRef),
+                TIMEOUT,
+                system.scheduler()));
+        pendingCommand.result = result.toCompletableFuture();
+        result.whenCompleteAsync(
+                (reply, failure) -> onComplete.accept(pendingCommand.complete(reply, failure)),
+                system.executionContext());
+        return result;
+    }
+
+    /** A command in flight. */
+    private final class PendingCommand {
+        final String client;
+        String text = "";
+        String id = "";
+        CompletableFuture<Object> result = new CompletableFuture<>();
+        Optional<NodeId> handledBy = Optional.empty();
+        private @Nullable ActorRef<Object> replyTo;
+        private History<SentCommand<Command>, Reply>.@Nullable Call call;
+
+        PendingCommand(String client) {
+            this.client = client;
+        }
+
+        Command register(Command command, ActorRef<Object> replyRef) {
+            text = ValueFormatter.text(command);
+            id = text + " of " + client + ", number " + ++sentCount;
+            replyTo = replyRef;
+            pending.put(replyRef, this);
+            call = history.call(client, new SentCommand<>(command, replyRef));
+            return command;
+        }
+
+        Operation.Outcome complete(@Nullable Object reply, @Nullable Throwable failure) {
+            pending.remove(replyTo);
+            var known = java.util.Objects.requireNonNull(call);
+            if (reply != null) {
+                repliedCount++;
+                known.ok(new Reply(reply, values));
+                String handler = handledBy.map(NodeId::value).orElse(client);
+                story.message(world.nowNanos(), handler, client, ValueFormatter.text(reply));
+                return Operation.Outcome.OK;
+            }
+            String cause = failure instanceof ReplicationException
+                    ? failure.getClass().getSimpleName() + ": " + failure.getMessage()
+                    : "no reply within " + TIMEOUT.toSeconds() + " s";
+            failures.add(cause);
+            story.note(world.nowNanos(), Story.Kind.FAULT, client, "gets no reply to " + text + " (" + cause + ")");
+            if (failure instanceof ReplicationException
+                    && SERIALIZATION_FAILURE.matcher(cause).find()) {
+                world.fail(new Finding(
+                        Finding.Kind.NOT_SERIALIZABLE, "The command " + text + " fails: " + failure.getMessage()));
+            }
+            if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
+                known.fail();
+                return Operation.Outcome.FAIL;
+            }
+            unknownCount++;
+            known.unknown();
+            return Operation.Outcome.UNKNOWN;
+        }
+    }
+
+    /** Records that {@code node} is handling {@code command}. */
+    void onHandle(NodeId node, Object command) {
+        Optional<PendingCommand> asked = ValueFormatter.refIn(command).map(pending::get);
+        if (asked.isPresent()) {
+            asked.get().handledBy = Optional.of(node);
+            story.message(world.nowNanos(), asked.get().client, node.value(), asked.get().text);
+        } else {
+            story.note(world.nowNanos(), Story.Kind.NOTE, node.value(), "handles " + ValueFormatter.text(command));
+        }
+    }
+
+    /** Returns the pending commands whose replies have already arrived. */
+    List<String> replied() {
+        return pending.values().stream()
+                .filter(each -> each.result.isDone())
+                .map(each -> each.id)
+                .toList();
+    }
+
+    /** Returns the history so far. */
+    List<Operation<SentCommand<Command>, Reply>> operations() {
+        return history.operations();
+    }
+
+    int repliedCount() {
+        return repliedCount;
+    }
+
+    /** Returns the reason of each command that got no reply. */
+    List<String> failures() {
+        return failures;
+    }
+
+    int unknownCount() {
+        return unknownCount;
+    }
+}

@@ -1,0 +1,53 @@
+package org.uitto.testkit.internal.support;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
+
+/**
+ * Injects state divergence: a chosen replica skips one event, as after a memory error. The log shows no trace of it.
+ */
+public final class StateCorruptor {
+    private final Set<NodeId> pending = new TreeSet<>();
+    private final Set<NodeId> corrupted = new TreeSet<>();
+
+    /** Makes the replica of {@code node} skip the next event that would change its state. */
+    public void corrupt(NodeId node) {
+        pending.add(node);
+    }
+
+    /** Returns the nodes whose state has ever been corrupted. */
+    public Set<NodeId> corrupted() {
+        return Set.copyOf(corrupted);
+    }
+
+    /** Returns {@code after}, or {@code before} if {@code node} is to skip this event. */
+    public <State> State applyOrSkip(NodeId node, State before, State after) {
+        if (!Objects.equals(before, after) && pending.remove(node)) {
+            corrupted.add(node);
+            return before;
+        }
+        return after;
+    }
+
+    /** Returns the hook that applies the corruption to the replica of {@code node}. */
+    public <Command, Event, State> InterceptedBehavior.Interceptor<Command, Event, State> on(NodeId node) {
+        return new InterceptedBehavior.Interceptor<>() {
+            @Override
+            public Effect<Event, State> command(
+                    State state, Command command, CommandHandler<Command, Event, State> handler) {
+                return handler.apply(state, command);
+            }
+
+            @Override
+            public State event(State state, Event event, EventHandler<State, Event> handler) {
+                return applyOrSkip(node, state, handler.apply(state, event));
+            }
+        };
+    }
+}

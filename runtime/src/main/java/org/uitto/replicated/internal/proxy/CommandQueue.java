@@ -143,7 +143,7 @@ final class CommandQueue {
                 }
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 sent.add(batch);
-                BatchHeader sending = new BatchHeader(
+                BatchHeader header = new BatchHeader(
                         inSession, term, batch.attempt(), commands.get(0).number(), firstUnanswered(), isRetry, true);
                 CommandPayload payload = packed.get().payload();
                 int lengthBytes = payload instanceof SerializedCommands serialized
@@ -151,7 +151,7 @@ final class CommandQueue {
                         : 0;
                 // Order matters, because a leader drops a batch that a later one has overtaken.
                 messages.tellInOrder(
-                        leader, new CommandBatch(returnAddress, sending, payload), lengthBytes, batch.attempt());
+                        leader, new CommandBatch(returnAddress, header, payload), lengthBytes, batch.attempt());
             }
         }
     }

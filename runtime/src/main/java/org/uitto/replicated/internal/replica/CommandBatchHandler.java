@@ -106,12 +106,12 @@ final class CommandBatchHandler<Command, Event, State> {
         return new CommandOrigin(batch.proxy(), batch.header(), number, replyTo, isLocal, handling);
     }
 
-    private Handling startTrace(BatchHeader sending, long number, CommandContexts contexts) {
-        byte[] context = contexts.at((int) (number - sending.firstNumber()));
+    private Handling startTrace(BatchHeader header, long number, CommandContexts contexts) {
+        byte[] context = contexts.at((int) (number - header.firstNumber()));
         return context.length == 0
                 ? Handling.NONE
                 : tracing.tracer()
-                        .handled(new CommandLocation(group, self, sending.term(), sending.session(), number), context);
+                        .handled(new CommandLocation(group, self, header.term(), header.session(), number), context);
     }
 
     /**
@@ -119,7 +119,7 @@ final class CommandBatchHandler<Command, Event, State> {
      * leader had other classes.
      */
     private static boolean isNew(Leadership<?, ?, ?> leadership, CommandOrigin origin) {
-        return !origin.sending().isRetry() || !leadership.deduplicator().isDuplicate(origin.key(), origin.proxy());
+        return !origin.header().isRetry() || !leadership.deduplicator().isDuplicate(origin.key(), origin.proxy());
     }
 
     @SuppressWarnings("unchecked")

@@ -180,15 +180,15 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     private void refuse(CommandBatch batch) {
-        BatchHeader sending = batch.header();
+        BatchHeader header = batch.header();
         for (int i = 0; i < batch.payload().count(); i++) {
             replies.add(
                     batch.proxy(),
                     new Failed(
-                            sending.firstNumber() + i,
-                            sending.attempt(),
+                            header.firstNumber() + i,
+                            header.attempt(),
                             Failure.NOT_LEADER,
-                            "This node is not the leader of term " + sending.term()));
+                            "This node is not the leader of term " + header.term()));
         }
         replies.send();
         sendLeaderInfo(batch.proxy()); // After the replies, because a refusal makes the proxy forget its leader.

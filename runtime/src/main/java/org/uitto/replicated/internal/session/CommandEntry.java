@@ -35,9 +35,9 @@ public record CommandEntry(
     private static final byte WITH_LARGE_REPLY = 2;
 
     public static CommandEntry of(CommandOrigin origin, long timeMillis, Optional<byte[]> reply, boolean isReplyLarge) {
-        BatchHeader sending = origin.sending();
+        BatchHeader header = origin.header();
         return new CommandEntry(
-                sending.session(), origin.number(), sending.firstUnanswered(), timeMillis, reply, isReplyLarge);
+                header.session(), origin.number(), header.firstUnanswered(), timeMillis, reply, isReplyLarge);
     }
 
     /** Writes the header. The caller appends the events. */

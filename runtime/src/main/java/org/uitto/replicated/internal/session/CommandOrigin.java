@@ -10,7 +10,7 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
  * The sender of a command.
  *
  * @param proxy the proxy that gets the reply
- * @param sending the header of the batch that contained it
+ * @param header the header of the batch that contained it
  * @param number its sequence number in the proxy's session
  * @param replyTo the command's reply-to reference, if known; a reply to it is sent through the proxy
  * @param isLocal whether the proxy is in this process, so that the reply needs no serialization
@@ -18,7 +18,7 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
  */
 public record CommandOrigin(
         ActorRef<ProxyInput> proxy,
-        BatchHeader sending,
+        BatchHeader header,
         long number,
         Optional<ActorRef<Object>> replyTo,
         boolean isLocal,
@@ -26,14 +26,14 @@ public record CommandOrigin(
     /** Creates the origin of an untraced command. */
     public CommandOrigin(
             ActorRef<ProxyInput> proxy,
-            BatchHeader sending,
+            BatchHeader header,
             long number,
             Optional<ActorRef<Object>> replyTo,
             boolean isLocal) {
-        this(proxy, sending, number, replyTo, isLocal, Handling.NONE);
+        this(proxy, header, number, replyTo, isLocal, Handling.NONE);
     }
 
     public CommandKey key() {
-        return new CommandKey(sending.session(), number);
+        return new CommandKey(header.session(), number);
     }
 }

@@ -78,26 +78,26 @@ public final class Deduplicator {
      * gets {@code SessionUnknown}, and opens a new session.
      */
     public boolean admit(CommandBatch batch, long timeMillis) {
-        BatchHeader sending = batch.header();
-        long session = sending.session();
+        BatchHeader header = batch.header();
+        long session = header.session();
         Sender sender = senders.get(session);
         if ((sender == null || !sender.proxy.equals(batch.proxy())) && !isOwner(batch.proxy(), session, sender)) {
             return refuse(batch);
-        } else if (sender != null && sending.attempt() <= sender.latestAttempt) {
+        } else if (sender != null && header.attempt() <= sender.latestAttempt) {
             return false;
         } else if (!sessions.contains(session, timeMillis) && !inheritedSessions.containsKey(session)) {
             return refuse(batch);
-        } else if (!sending.isRetry() && reusesNumber(batch, sender)) {
+        } else if (!header.isRetry() && reusesNumber(batch, sender)) {
             return refuse(batch);
         }
         if (sender == null) {
             sender = new Sender(batch.proxy());
             senders.put(session, sender);
         }
-        sender.latestAttempt = sending.attempt();
+        sender.latestAttempt = header.attempt();
         sender.endNumber = Math.max(
-                sender.endNumber, sending.firstNumber() + batch.payload().count());
-        inFlight = sending.isRetry() ? handledHere.get() : Set.of();
+                sender.endNumber, header.firstNumber() + batch.payload().count());
+        inFlight = header.isRetry() ? handledHere.get() : Set.of();
         return true;
     }
 

@@ -68,7 +68,7 @@ final class EffectRunner<Event, State> {
             }
         }
         CommandOrigin origin = handled.origin;
-        return result == null ? new Done(origin.number(), origin.sending().attempt()) : result;
+        return result == null ? new Done(origin.number(), origin.header().attempt()) : result;
     }
 
     private void run(Step<State> step, State state) {
@@ -84,7 +84,7 @@ final class EffectRunner<Event, State> {
     /** Computes the reply of a command without events. */
     private CommandResult readOnlyReply(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
         CommandOrigin origin = handled.origin;
-        long attempt = origin.sending().attempt();
+        long attempt = origin.header().attempt();
         Object message;
         try {
             message = reply.messageFor(handled.stateAfter);
@@ -104,7 +104,7 @@ final class EffectRunner<Event, State> {
             return new Replied(
                     origin.number(),
                     attempt,
-                    limits.reply(message, origin.sending().acceptsChunks(), codec));
+                    limits.reply(message, origin.header().acceptsChunks(), codec));
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             log.error("Cannot serialize a reply", e);
             return new Failed(

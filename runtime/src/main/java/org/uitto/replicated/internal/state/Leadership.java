@@ -344,12 +344,12 @@ public final class Leadership<Command, Event, State> {
     }
 
     private static Failed failed(CommandOrigin origin, Failure failure, String message) {
-        return new Failed(origin.number(), origin.sending().attempt(), failure, message);
+        return new Failed(origin.number(), origin.header().attempt(), failure, message);
     }
 
     private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<CommandResult> result) {
         if (Inside.steps(effect).isEmpty() && result.isEmpty()) {
-            respond(origin, new Done(origin.number(), origin.sending().attempt()));
+            respond(origin, new Done(origin.number(), origin.header().attempt()));
             return;
         }
         needsConfirmation = true;

@@ -63,7 +63,7 @@ public final class ValueLimits implements ReplyBatcher.Sender {
     /** Returns the limit for the command of {@code origin}, whose proxy must be able to receive {@code reply}. */
     public SizeLimit eventsFor(CommandOrigin origin, Optional<byte[]> reply) {
         boolean isDeliverable = origin.isLocal()
-                || origin.sending().acceptsChunks()
+                || origin.header().acceptsChunks()
                 || reply.filter(bytes -> bytes.length > eventLimit.maxBytes()).isEmpty();
         return isDeliverable ? events() : eventLimit;
     }

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A Java process of its own, on the class path of the test that starts it, to be killed or to have its calls fail. */
+/** Starts a child JVM on the test's class path, so that a test can kill it or make its system calls fail. */
 public final class ChildJvm {
     private ChildJvm() {}
 
     /**
-     * Starts {@code main}. What it says on its standard error is said on the test's.
+     * Starts {@code main}. The child inherits the test's standard error.
      *
-     * @param environment what is added to the test's own environment
+     * @param environment variables to add to the test's environment
      */
     public static Process start(Class<?> main, Map<String, String> environment, String... arguments)
             throws IOException {
@@ -35,7 +35,7 @@ public final class ChildJvm {
         return builder.start();
     }
 
-    /** Lets {@code process} say {@code lines} lines, kills it wherever it is then, and reads what it had still said. */
+    /** Reads {@code lines} lines from {@code process}, kills it, and reads the rest of its output. */
     public static void killAfter(int lines, Process process, Consumer<String> eachLine)
             throws IOException, InterruptedException {
         try (BufferedReader reader = process.inputReader(StandardCharsets.US_ASCII)) {

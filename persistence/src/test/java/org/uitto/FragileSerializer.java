@@ -4,16 +4,16 @@ import java.io.NotSerializableException;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** A serializer of {@link Fragile}, which fails as the object says. */
+/** Serializer for {@link Fragile} that fails in the way the object specifies. */
 public final class FragileSerializer extends SerializerWithStringManifest {
-    /** What has Pekko use it. */
+    /** Configuration that registers this serializer. */
     public static final String SETTINGS = """
             pekko.jvm-exit-on-fatal-error = off
             pekko.actor.serializers.fragile = "org.uitto.FragileSerializer"
             pekko.actor.serialization-bindings."org.uitto.FragileSerializer$Fragile" = fragile
             """;
 
-    /** What goes wrong with an object. */
+    /** The failure to simulate. */
     public enum Trouble {
         CLASS_MISSING_TO_WRITE,
         ENDLESS_TO_WRITE,

@@ -31,21 +31,21 @@ final class EmbeddedStoresTest {
     }
 
     private void assertRefused(String more, String... words) {
-        String said =
+        String message =
                 String.valueOf(assertThrows(ConfigurationException.class, () -> EmbeddedStores.check(config(more)))
                         .getMessage());
         for (String word : words) {
-            assertTrue(said.contains(word), said);
+            assertTrue(message.contains(word), message);
         }
     }
 
     @Test
-    void saysWhereAWrongSettingStands() throws IOException {
+    void reportsTheOriginOfAnInvalidSetting() throws IOException {
         assertRefused("uitto.journal.segment-size = 0", "`uitto.journal.segment-size` (String: ", ") is 1024 to ");
     }
 
     @Test
-    void goodSettingsLeaveTheFoldersFree() {
+    void checkLeavesTheFoldersUnlocked() {
         EmbeddedStores.check(config(""));
         EmbeddedStores.check(config(""));
     }
@@ -61,12 +61,12 @@ final class EmbeddedStoresTest {
     }
 
     @Test
-    void aFileOfAnotherUserIsNotAllThatIsSaid() {
-        String said = EmbeddedStores.describe(new AccessDeniedException("/data/a/journal/lock"));
+    void accessDeniedMessageSuggestsChown() {
+        String message = EmbeddedStores.describe(new AccessDeniedException("/data/a/journal/lock"));
 
         String user = System.getProperty("user.name");
-        assertTrue(said.contains("cannot read and write /data/a/journal/lock."), said);
-        assertTrue(said.endsWith(": chown -R " + user + " /data/a/journal"), said);
+        assertTrue(message.contains("cannot read and write /data/a/journal/lock."), message);
+        assertTrue(message.endsWith(": chown -R " + user + " /data/a/journal"), message);
         assertTrue(EmbeddedStores.describe(new NoSuchFileException("/data")).contains("NoSuchFile"));
     }
 
@@ -87,8 +87,8 @@ final class EmbeddedStoresTest {
     }
 
     @Test
-    @SuppressWarnings("try") // That it is open is all that matters.
-    void whatThisProcessHasOpenAlreadyIsLeftAlone() throws IOException {
+    @SuppressWarnings("try") // The resource only needs to be open.
+    void checkSkipsAFolderThatThisProcessHasOpen() throws IOException {
         Config config = config("");
         try (Closeable open = SegmentJournal.hold(config, "uitto.journal")) {
             EmbeddedStores.check(config);

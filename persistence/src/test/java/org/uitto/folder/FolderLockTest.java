@@ -31,36 +31,35 @@ final class FolderLockTest {
         folder = Files.createDirectory(parent.resolve("folder"));
     }
 
-    /** What another process says that wants the folder. */
-    private static String saidByAnother(Path wanted) throws IOException, InterruptedException {
-        Process process = ChildJvm.start(FolderTaker.class, Map.of(), wanted.toString());
+    /** Tries to lock the folder from another process, and returns that process's output. */
+    private static String tryLockInChildProcess(Path wanted) throws IOException, InterruptedException {
+        Process process = ChildJvm.start(FolderLockHolder.class, Map.of(), wanted.toString());
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-            String said = lines.readLine();
+            String output = lines.readLine();
             process.outputWriter().close();
             process.waitFor();
-            return said;
+            return output;
         } finally {
             process.destroyForcibly().waitFor();
         }
     }
 
     @Test
-    void noReadingOfTheFilesLosesTheFolder() throws Exception {
+    void readingTheLockFileKeepsTheFolderLocked() throws Exception {
         try (FolderLock lock = FolderLock.take(folder, "one")) {
             Path copy = parent.resolve("copy");
             Files.createDirectory(copy);
-            Files.copy(
-                    folder.resolve(FolderLock.FILE), copy.resolve(FolderLock.FILE)); // POSIX gives the lock away here.
+            Files.copy(folder.resolve(FolderLock.FILE), copy.resolve(FolderLock.FILE)); // POSIX releases the lock here.
 
-            assertEquals("in use by another process, " + OWN_PID, saidByAnother(folder));
+            assertEquals("in use by another process, " + OWN_PID, tryLockInChildProcess(folder));
             assertTrue(lock.isHeld());
-            assertEquals("taken", saidByAnother(copy), "a copy is nobody's");
+            assertEquals("taken", tryLockInChildProcess(copy), "a copy is not locked");
         }
-        assertEquals("taken", saidByAnother(folder), "it is free though this process lives");
+        assertEquals("taken", tryLockInChildProcess(folder), "it is free though this process lives");
     }
 
     @Test
-    void aFolderThatIsReachedByTwoWaysIsOne() throws Exception {
+    void symbolicLinkSharesTheLockOfItsTarget() throws Exception {
         Path link = Files.createSymbolicLink(parent.resolve("link"), folder);
         try (FolderLock first = FolderLock.take(folder, "one")) {
             FolderInUseException refused = assertThrows(FolderInUseException.class, () -> FolderLock.take(link, "two"));
@@ -73,7 +72,7 @@ final class FolderLockTest {
     }
 
     @Test
-    void aFolderWithinAnotherIsOneOfItsOwn() throws Exception {
+    void nestedFolderHasItsOwnLock() throws Exception {
         Path inner = Files.createDirectory(folder.resolve("inner"));
         try (FolderLock outerLock = FolderLock.take(folder, "one");
                 FolderLock innerLock = FolderLock.take(inner, "two")) {
@@ -82,8 +81,8 @@ final class FolderLockTest {
     }
 
     @Test
-    void whatAKilledProcessHadIsFreeAtOnce() throws Exception {
-        Process process = ChildJvm.start(FolderTaker.class, Map.of(), folder.toString());
+    void lockOfAKilledProcessIsReleasedImmediately() throws Exception {
+        Process process = ChildJvm.start(FolderLockHolder.class, Map.of(), folder.toString());
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             assertEquals("taken", lines.readLine());
             FolderInUseException refused =
@@ -99,11 +98,11 @@ final class FolderLockTest {
     }
 
     @Test
-    void whoeverPutsAnotherLockFileInPlaceIsNoticed() throws Exception {
+    void detectsAReplacedOrDeletedLockFile() throws Exception {
         try (FolderLock lock = FolderLock.take(folder, "one")) {
             Path file = folder.resolve(FolderLock.FILE);
             String claim = Files.readString(file);
-            Files.writeString(file, "1\n"); // As an early version does it.
+            Files.writeString(file, "1\n"); // As an early version writes it.
             assertFalse(lock.isHeld());
             Files.writeString(file, claim);
             assertTrue(lock.isHeld());

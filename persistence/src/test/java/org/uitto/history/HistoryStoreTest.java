@@ -73,7 +73,7 @@ class HistoryStoreTest {
         return found.get(1, TimeUnit.MINUTES);
     }
 
-    /** Writes an event past the store. */
+    /** Writes an event directly to the journal, bypassing the store. */
     private void write(String persistenceId, long sequenceNr, Object event) {
         TestProbe<Object> writer = KIT.createTestProbe(Object.class);
         ActorRef replyTo = Adapter.toClassic(writer.getRef());
@@ -101,7 +101,7 @@ class HistoryStoreTest {
     }
 
     @Test
-    void findsEachPageAndGoesOnFromThere() throws Exception {
+    void findsEachPageAndReadsOnSequentially() throws Exception {
         ActorRef store = open("whole", Optional.empty());
         owner.expectMessage(new Opened(0));
         assertEquals("nothing", text(find(store, 1)));
@@ -132,7 +132,7 @@ class HistoryStoreTest {
     }
 
     @Test
-    void aPageThatCantBeReadFailsWhoeverNeedsIt() throws Exception {
+    void corruptPageFailsOnlyOperationsThatNeedIt() throws Exception {
         write("damaged", 1, "no page");
         ActorRef unopened = open("damaged", Optional.empty());
         owner.expectTerminated(Adapter.toTyped(unopened), Duration.ofMinutes(1));
@@ -146,7 +146,7 @@ class HistoryStoreTest {
     }
 
     @Test
-    void pagesWithoutEventsMakeNoneOlder() throws Exception {
+    void emptyPagesDoNotExpireEarlierPages() throws Exception {
         ActorRef first = open("young", Optional.of(Duration.ofSeconds(100)));
         owner.expectMessage(new Opened(0));
         add(first, 3);
@@ -159,14 +159,14 @@ class HistoryStoreTest {
         add(store, 7);
 
         assertEquals("1..3: 3 ", text(find(store, 1)));
-        end(store); // After all that it was told to delete.
+        end(store); // Stops after all pending deletions.
         ActorRef again = open("young", Optional.empty());
         owner.expectMessage(new Opened(7));
         assertEquals("1..3: 3 ", text(find(again, 1)));
     }
 
     @Test
-    void deletesWhatIsOlderThanItIsToBe() throws Exception {
+    void deletesPagesOlderThanTheRetention() throws Exception {
         ActorRef store = open("brief", Optional.of(Duration.ofSeconds(100)));
         owner.expectMessage(new Opened(0));
         for (long last = 3; last <= 30; last += 3) {

@@ -13,7 +13,7 @@ final class JournalArchitectureTest {
             .importPackages("org.uitto.journal");
 
     @Test
-    void theJournalKnowsNothingOfRaft() {
+    void journalDoesNotDependOnRaft() {
         noClasses()
                 .that()
                 .resideInAPackage("org.uitto.journal..")
@@ -40,7 +40,7 @@ final class JournalArchitectureTest {
     }
 
     @Test
-    void theEngineHasNoClockChanceOrThread() {
+    void engineUsesNoClockRandomnessOrThread() {
         noClasses()
                 .that()
                 .resideInAPackage("org.uitto.journal.segment..")

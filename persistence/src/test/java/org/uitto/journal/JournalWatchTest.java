@@ -30,7 +30,7 @@ import org.uitto.journal.segment.StoreSettings;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.FutureConverters;
 
-/** What a journal says of itself while it works. */
+/** Tests the statistics and health that a running journal reports. */
 @Timeout(300)
 class JournalWatchTest {
     private static final StoreSettings SETTINGS = new StoreSettings("a", UUID.randomUUID(), 1 << 16, 0);
@@ -84,7 +84,7 @@ class JournalWatchTest {
     }
 
     @Test
-    void tellsOfEachWriteAndThatAFailedFsyncHasShutIt() throws InterruptedException {
+    void reportsEachWriteAndFailStopAfterAFailedFsync() throws InterruptedException {
         List<Long> tookNanos = new CopyOnWriteArrayList<>();
         Runnable end = watch.onWritten(tookNanos::add);
         JournalWriter writer = new JournalWriter(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.ChildJvm;
 import org.uitto.journal.segment.SegmentStore;
 
-/** Kills a writing process in the middle of it, again and again on the same data. */
+/** Repeatedly kills a process while it writes to the same journal. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KillTest {
     /** {@code -Plong -Dkill.rounds=200} for a long run. */
@@ -60,7 +60,7 @@ final class KillTest {
                 () -> String.join("\n", warnings));
     }
 
-    /** Lets the process acknowledge {@code lines} lines and kills it wherever it is then. */
+    /** Kills the process after it has acknowledged {@code lines} lines. */
     private void writeAndKill(int round, int lines, long[] acknowledged, long[] deleted)
             throws IOException, InterruptedException {
         Process process = ChildJvm.start(KilledWriter.class, Map.of(), folder.toString(), Integer.toString(round));

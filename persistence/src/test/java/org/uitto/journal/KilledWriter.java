@@ -18,7 +18,7 @@ import org.uitto.journal.segment.FileDirectory;
 import org.uitto.journal.segment.SegmentStore;
 import org.uitto.journal.segment.StoreSettings;
 
-/** A process that writes to a journal, says on its standard output what is acknowledged, and waits to be killed. */
+/** A process that writes to a journal and prints each acknowledgement until it is killed. */
 final class KilledWriter {
     private static final int IDS = 4;
     private static final StoreSettings SETTINGS = new StoreSettings("killed", new UUID(7, 8), 64 << 10, 0);
@@ -37,8 +37,8 @@ final class KilledWriter {
                 warnings::add);
     }
 
-    /** Opens a journal without asking whose it is. */
-    static SegmentStore openAnyones(Path folder) throws IOException {
+    /** Opens a journal without checking its owner. */
+    static SegmentStore openIgnoringOwner(Path folder) throws IOException {
         return SegmentStore.open(
                 new FileDirectory(folder),
                 new StoreSettings("", new UUID(7, 8), 64 << 10, 0),

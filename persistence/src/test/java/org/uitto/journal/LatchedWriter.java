@@ -11,11 +11,13 @@ import java.util.List;
 import org.uitto.journal.segment.EventWrite;
 import org.uitto.journal.segment.SegmentStore;
 
-/** A process that writes one event for each line it reads, and says what became of it. */
+/** A process that writes one event for each input line and prints the result. */
 final class LatchedWriter {
     private LatchedWriter() {}
 
-    /** Answers each line with {@code "ok sequenceNr"} or {@code "failed " and why}, and goes on in either case. */
+    /**
+     * Prints {@code "ok sequenceNr"}, or {@code "failed "} and the reason, for each line, and continues in either case.
+     */
     public static void main(String[] args) throws IOException {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -28,8 +28,8 @@ import org.uitto.journal.segment.SegmentStore;
 import org.uitto.journal.segment.StoreSettings;
 
 /**
- * A file system that really fills up, and a kernel call that really fails. Skipped, saying why, where a test may not mount
- * or there is no C compiler; what comes of such faults at every single write is tested on the simulated disk.
+ * Tests with a real full file system and a real failing system call. Skipped, with the reason, if mounting is not
+ * permitted or there is no C compiler. The simulated disk tests these faults at every single write.
  */
 @Timeout(300)
 final class RealDiskFaultsTest {
@@ -88,9 +88,11 @@ final class RealDiskFaultsTest {
                 while (refused.isEmpty()) {
                     refused = write(store);
                 }
-                String said = String.valueOf(refused.get().getMessage());
+                String message = String.valueOf(refused.get().getMessage());
                 assertEquals(JournalFullException.class, refused.get().getClass());
-                assertTrue(said.contains("No space in " + journal) && said.contains("uitto.journal.reserve"), said);
+                assertTrue(
+                        message.contains("No space in " + journal) && message.contains("uitto.journal.reserve"),
+                        message);
                 assertTrue(Files.getFileStore(folder).getUsableSpace() >= RESERVE_BYTES, "the reserve is left");
                 assertTrue(warnings.get(warnings.size() - 1).startsWith("The journal is full"), warnings::toString);
                 assertHasWhatWasAcknowledged(store);

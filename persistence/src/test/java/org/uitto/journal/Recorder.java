@@ -10,7 +10,7 @@ import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 
-/** A persistent actor that stores strings and says what it has stored. */
+/** A persistent actor that stores strings and returns them on request. */
 final class Recorder extends AbstractPersistentActor {
     private final String persistenceId;
     private final List<String> events = new ArrayList<>();
@@ -21,7 +21,7 @@ final class Recorder extends AbstractPersistentActor {
     /** Asks to store several events, all or none; answered with a {@link Stored} for each. */
     record StoreAll(List<String> all) {}
 
-    /** Asks to store an object, whatever it is. */
+    /** Asks to store an arbitrary object. */
     record StoreObject(Object event) {}
 
     /** The event is durable. */
@@ -30,13 +30,13 @@ final class Recorder extends AbstractPersistentActor {
     /** Asks for {@link Contents}. */
     record Read() {}
 
-    /** What the actor has seen, in order. */
+    /** The stored events, in order. */
     record Contents(List<String> events, long lastSequenceNr) {}
 
     /** Asks to delete events; answered with {@code true} or {@code false}. */
     record DeleteTo(long sequenceNr) {}
 
-    /** What became of an event that was not stored. */
+    /** The reason why an event was not stored. */
     record NotStored(String reason, boolean isRejected) {}
 
     private @Nullable ActorRef client;

@@ -55,7 +55,7 @@ final class SegmentJournalTest {
                 .withFallback(ConfigFactory.load());
     }
 
-    /** Something done with an actor system. */
+    /** Test code that runs in an actor system. */
     @FunctionalInterface
     private interface Session {
         void run(ActorSystem system, TestKit probe) throws Exception;
@@ -77,7 +77,7 @@ final class SegmentJournalTest {
     }
 
     @Test
-    void manyActorsFindTheirEventsAgain() throws Exception {
+    void manyActorsRecoverTheirEvents() throws Exception {
         int actors = 50;
         int each = 100;
         inSystem("", (system, probe) -> {
@@ -107,7 +107,7 @@ final class SegmentJournalTest {
     }
 
     @Test
-    void deletedEventsAreGoneAndSequenceNumbersGoOn() throws Exception {
+    void sequenceNumbersContinueAfterDeletion() throws Exception {
         inSystem("", (system, probe) -> {
             ActorRef recorder = system.actorOf(Recorder.props("a"));
             recorder.tell(new Recorder.StoreAll(events("a", 5)), probe.getRef());
@@ -152,7 +152,7 @@ final class SegmentJournalTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CLASS_MISSING_TO_WRITE", "ENDLESS_TO_WRITE"})
-    void anErrorOfASerializerRejectsTheEventAndTheProcessGoesOn(Trouble trouble) throws Exception {
+    void serializerErrorRejectsOnlyThatEvent(Trouble trouble) throws Exception {
         inSystem(FragileSerializer.SETTINGS, (system, probe) -> {
             ActorRef recorder = system.actorOf(Recorder.props("a"));
             recorder.tell(new Recorder.StoreObject(new Fragile(trouble)), probe.getRef());
@@ -168,7 +168,7 @@ final class SegmentJournalTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CLASS_MISSING_TO_READ", "REFUSED_TO_READ"})
-    void whatClassesLackIsNotBlamedOnTheDisk(Trouble trouble) throws Exception {
+    void deserializationFailureIsNotReportedAsCorruption(Trouble trouble) throws Exception {
         inSystem(FragileSerializer.SETTINGS, (system, probe) -> {
             ActorRef recorder = system.actorOf(Recorder.props("a"));
             recorder.tell(new Recorder.StoreObject(new Fragile(trouble)), probe.getRef());
@@ -182,7 +182,7 @@ final class SegmentJournalTest {
     }
 
     @Test
-    void eventsComeBackWithoutTheirTagsWhichAreStoredBesideThem() throws Exception {
+    void tagsAreStoredButNotReplayed() throws Exception {
         long before = System.currentTimeMillis();
         inSystem("", (system, probe) -> {
             ActorRef recorder = system.actorOf(Recorder.props("a"));
@@ -199,7 +199,7 @@ final class SegmentJournalTest {
 
         List<EncodedEvent> stored = new ArrayList<>();
         List<Byte> versions = new ArrayList<>();
-        try (SegmentStore store = KilledWriter.openAnyones(folder);
+        try (SegmentStore store = KilledWriter.openIgnoringOwner(folder);
                 Replay replay = store.replay("a", 1, Long.MAX_VALUE)) {
             for (Optional<StoredEvents> next = replay.next(); next.isPresent(); next = replay.next()) {
                 versions.add(next.get().payload().get(0));
@@ -210,7 +210,7 @@ final class SegmentJournalTest {
         assertEquals(
                 List.of(Set.of(), Set.of("fruit", "red", "käytävä")),
                 stored.stream().map(EncodedEvent::tags).toList());
-        assertEquals(List.of((byte) 1, (byte) 2), versions, "an earlier version reads what has no tags");
+        assertEquals(List.of((byte) 1, (byte) 2), versions, "an earlier version can read events without tags");
         for (EncodedEvent event : stored) {
             assertTrue(
                     event.timestamp() >= before && event.timestamp() <= System.currentTimeMillis(),
@@ -235,7 +235,7 @@ final class SegmentJournalTest {
     }
 
     @Test
-    void aWrongSettingIsTheAnswerToWhoeverAsks() throws Exception {
+    void invalidSettingFailsRecoveryWithItsName() throws Exception {
         inSystem("uitto.journal.segment-size = 64", (system, probe) -> {
             String reason = recoveryFailure(system, probe);
             assertTrue(reason.contains("uitto.journal.segment-size"), reason);
@@ -273,10 +273,10 @@ final class SegmentJournalTest {
     }
 
     @Test
-    void aFullJournalSaysSoHoweverOftenItIsAskedAndComesBackWithRoom() throws Exception {
+    void fullJournalKeepsReportingItAndRecoversWithFreeSpace() throws Exception {
         String large = "x".repeat(100_000);
         AtomicInteger stored = new AtomicInteger();
-        // No disk has that much, so there is room for the first segment only.
+        // No disk has that much free space, so only the first segment fits.
         inSystem("uitto.journal.reserve = " + Long.MAX_VALUE, (system, probe) -> {
             ActorRef recorder = system.actorOf(Recorder.props("a"));
             for (int refused = 0; refused < 25; ) {
@@ -313,7 +313,7 @@ final class SegmentJournalTest {
     }
 
     @Test
-    void damageFailsTheRecoveryOfThatPersistenceIdOnly() throws Exception {
+    void corruptionFailsOnlyTheAffectedPersistenceId() throws Exception {
         String large = "x".repeat(100_000);
         inSystem("", (system, probe) -> {
             system.actorOf(Recorder.props("a")).tell(new Recorder.Store("needle" + large), probe.getRef());
@@ -324,7 +324,7 @@ final class SegmentJournalTest {
             }
             probe.receiveN(10, LONG);
         });
-        damage("needle");
+        corrupt("needle");
         inSystem("", (system, probe) -> {
             system.actorOf(Recorder.props("b")).tell(new Recorder.Read(), probe.getRef());
             assertEquals(
@@ -335,7 +335,7 @@ final class SegmentJournalTest {
         });
     }
 
-    private void damage(String needle) throws IOException {
+    private void corrupt(String needle) throws IOException {
         List<Path> segments = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
             files.filter(file -> file.toString().endsWith(".segment")).forEach(segments::add);

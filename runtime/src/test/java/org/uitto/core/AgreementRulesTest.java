@@ -23,7 +23,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
 
-/** When a leader has its group agree on a later version. Node a leads b and c in term 2. */
+/** Tests when a leader upgrades the group's protocol version. Node a leads b and c in term 2. */
 class AgreementRulesTest {
     private static final MembershipChange AGREEMENT = MembershipChange.NONE.agreeingOn(2);
 
@@ -32,15 +32,15 @@ class AgreementRulesTest {
 
     AgreementRulesTest() {
         for (NodeId peer : Set.of(B, C)) {
-            leader.storages.started(peer, KnownStorages.storageOf(peer), 1);
-            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, KnownStorages.storageOf(peer)));
+            leader.storages.started(peer, FakeStorageView.storageOf(peer), 1);
+            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, FakeStorageView.storageOf(peer)));
         }
         leader.on(new RequestVoteReply(2, B, true));
         leader.persisted();
     }
 
-    private void answers(NodeId peer, int version) {
-        leader.storages.speaks(peer, version);
+    private void replyWithVersion(NodeId peer, int version) {
+        leader.storages.setVersion(peer, version);
         leader.on(new AppendEntriesReply(2, peer, new Matched(leader.log.last().index())));
     }
 
@@ -51,9 +51,9 @@ class AgreementRulesTest {
     }
 
     @Test
-    void agreesOnceAllSayThatTheySpeakIt() {
-        answers(B, 2);
-        answers(C, 3);
+    void upgradesOnceAllMembersSupportTheVersion() {
+        replyWithVersion(B, 2);
+        replyWithVersion(C, 3);
 
         leader.change(AGREEMENT);
 
@@ -62,9 +62,9 @@ class AgreementRulesTest {
     }
 
     @Test
-    void namesWhoDoesNotSpeakIt() {
-        answers(B, 2);
-        answers(C, 1);
+    void namesMembersThatDoNotSupportTheVersion() {
+        replyWithVersion(B, 2);
+        replyWithVersion(C, 1);
 
         Refusal refusal = refusal(AGREEMENT);
 
@@ -74,21 +74,21 @@ class AgreementRulesTest {
     }
 
     @Test
-    void waitsForWhoHasNotSaidIt() {
-        answers(B, 2);
+    void waitsForMembersWithUnknownVersion() {
+        replyWithVersion(B, 2);
 
         assertTrue(refusal(AGREEMENT).maySucceedLater(), "c has not answered this leader");
-        answers(C, 0);
-        assertTrue(refusal(AGREEMENT).maySucceedLater(), "c has not said what it speaks");
-        answers(C, 2);
+        replyWithVersion(C, 0);
+        assertTrue(refusal(AGREEMENT).maySucceedLater(), "c has not reported its version");
+        replyWithVersion(C, 2);
         leader.change(AGREEMENT);
         assertEquals(2, leader.view.configuration().version());
     }
 
     @Test
-    void whoIsAboutToLeaveIsNeededUntilThen() {
-        answers(B, 2);
-        answers(C, 1);
+    void leavingMemberMustAlsoSupportTheVersion() {
+        replyWithVersion(B, 2);
+        replyWithVersion(C, 1);
 
         assertTrue(refusal(AGREEMENT.replacing(C, D, Member.at("127.0.0.1:4")))
                 .reason()

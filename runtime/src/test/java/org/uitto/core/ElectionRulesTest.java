@@ -54,8 +54,8 @@ class ElectionRulesTest {
     }
 
     private static boolean granted(Transition transition) {
-        List<PeerMessage> said = SoloNode.saidTo(B, transition);
-        return said.size() == 1 && said.get(0) instanceof RequestVoteReply reply && reply.granted();
+        List<PeerMessage> sent = SoloNode.messagesTo(B, transition);
+        return sent.size() == 1 && sent.get(0) instanceof RequestVoteReply reply && reply.granted();
     }
 
     @Test
@@ -63,13 +63,13 @@ class ElectionRulesTest {
     void asksForVotesOnlyOnceItsOwnIsDurable() {
         SoloNode node = preCandidate(4, THREE, log(1, 4));
 
-        Transition standing = node.on(new RequestPreVoteReply(4, B, 4, true));
+        Transition campaign = node.on(new RequestPreVoteReply(4, B, 4, true));
 
-        assertEquals(List.of(new TermAndVoteSaved(voted(5, A))), standing.writes());
-        assertEquals(List.of(), standing.sendNow());
+        assertEquals(List.of(new TermAndVoteSaved(voted(5, A))), campaign.writes());
+        assertEquals(List.of(), campaign.sendNow());
         RequestVote request = new RequestVote(5, A, at(4, 2), false);
-        assertEquals(List.of(new Outbound(B, request), new Outbound(C, request)), standing.sendOnceDurable());
-        assertEquals(ElectionTimer.RESTART_ONCE_DURABLE, standing.timer());
+        assertEquals(List.of(new Outbound(B, request), new Outbound(C, request)), campaign.sendOnceDurable());
+        assertEquals(ElectionTimer.RESTART_ONCE_DURABLE, campaign.timer());
         assertEquals(new Candidate(voted(5, A), 0, Set.of()), node.state);
     }
 
@@ -90,11 +90,11 @@ class ElectionRulesTest {
 
     @Test
     @DisplayName("A1 a node alone in its group leads only once its vote is durable")
-    void aloneInItsGroupLeadsOnlyOnceItsVoteIsDurable() {
+    void singleNodeLeadsOnlyOnceItsVoteIsDurable() {
         SoloNode node = new SoloNode(A, List.of(A), log(), follower(0, log()).state);
 
-        Transition standing = node.electionTimeout();
-        assertEquals(List.of(new TermAndVoteSaved(voted(1, A))), standing.writes());
+        Transition campaign = node.electionTimeout();
+        assertEquals(List.of(new TermAndVoteSaved(voted(1, A))), campaign.writes());
         assertInstanceOf(Candidate.class, node.state);
 
         node.persisted();
@@ -102,8 +102,8 @@ class ElectionRulesTest {
     }
 
     @Test
-    @DisplayName("A3 a vote leaves only behind its write")
-    void aVoteLeavesOnlyBehindItsWrite() {
+    @DisplayName("A3 a vote is sent only after it is durable")
+    void sendsAVoteOnlyAfterItIsDurable() {
         SoloNode node = follower(1, log(1));
 
         Transition vote = node.on(new RequestVote(2, B, at(1, 1), false));
@@ -137,7 +137,7 @@ class ElectionRulesTest {
     }
 
     @Test
-    @DisplayName("A4 keeps its vote through a failed election, and stands in the next term")
+    @DisplayName("A4 keeps its vote after a failed election, and campaigns in the next term")
     void keepsItsVoteThroughAFailedElection() {
         SoloNode node = candidate(3, THREE, log(1));
 
@@ -195,7 +195,7 @@ class ElectionRulesTest {
         SoloNode node = follower(3, log());
         assertEquals(
                 List.of(new RequestVoteReply(3, A, true)),
-                SoloNode.saidTo(C, node.on(new RequestVote(3, C, LogPosition.ZERO, false))));
+                SoloNode.messagesTo(C, node.on(new RequestVote(3, C, LogPosition.ZERO, false))));
 
         Transition second = node.on(new RequestVote(3, B, at(3, 9), false));
 
@@ -205,7 +205,7 @@ class ElectionRulesTest {
     }
 
     @Test
-    @DisplayName("A10 grants again to the same candidate, behind the disk and without another write")
+    @DisplayName("A10 grants again to the same candidate, once durable and without another write")
     void grantsAgainToTheSameCandidate() {
         SoloNode node = follower(3, log());
         node.on(new RequestVote(3, B, LogPosition.ZERO, false));
@@ -249,18 +249,18 @@ class ElectionRulesTest {
 
     @ParameterizedTest
     @MethodSource("everyRoleInTermThree")
-    void answersRequestsOfAnEarlierTermWithItsOwn(SoloNode node) {
+    void rejectsStaleRequestsWithItsCurrentTerm(SoloNode node) {
         RoleState before = node.state;
 
         Transition vote = node.on(new RequestVote(2, B, at(9, 9), false));
         Transition append = node.on(new AppendEntries(2, B, LogPosition.ZERO, Logs.entries(1, 2), 1));
         Transition heartbeat = node.on(new Heartbeat(2, B, 2, 0, false));
 
-        assertEquals(List.of(new RequestVoteReply(3, A, false)), SoloNode.saidTo(B, vote));
+        assertEquals(List.of(new RequestVoteReply(3, A, false)), SoloNode.messagesTo(B, vote));
         assertInstanceOf(
                 PeerMessage.Conflict.class,
-                ((AppendEntriesReply) SoloNode.saidTo(B, append).get(0)).outcome());
-        assertEquals(List.of(new HeartbeatReply(3, A, 0, false)), SoloNode.saidTo(B, heartbeat));
+                ((AppendEntriesReply) SoloNode.messagesTo(B, append).get(0)).outcome());
+        assertEquals(List.of(new HeartbeatReply(3, A, 0, false)), SoloNode.messagesTo(B, heartbeat));
         assertEquals(before, node.state);
         assertEquals(List.of(), append.writes());
     }
@@ -282,9 +282,9 @@ class ElectionRulesTest {
     }
 
     @Test
-    void aNewLeaderBeginsItsTermWithANoOp() {
+    void newLeaderAppendsANoOp() {
         SoloNode node = candidate(3, THREE, Logs.configured(1, 2));
-        node.storages.started(B, KnownStorages.storageOf(B), 1);
+        node.storages.started(B, FakeStorageView.storageOf(B), 1);
 
         Transition elected = node.on(new RequestVoteReply(3, B, true));
 
@@ -293,17 +293,17 @@ class ElectionRulesTest {
         assertEquals(at(3, 3), noOp.last());
         noOp.batches().get(0).payloads().forEach((kind, array, offset, length) -> assertEquals(EntryKind.NO_OP, kind));
         assertEquals(3, node.leader().noOpIndex());
-        assertEquals(2, node.leader().durableIndex(), "its vote was written behind all of its log");
+        assertEquals(2, node.leader().durableIndex(), "its vote was written after its whole log");
         assertEquals(Optional.of(A), node.state.leader());
         assertEquals(0, node.state.commitIndex(), "nothing is committed by being elected");
         Transition first = node.replicate();
         AppendEntries request = new AppendEntries(3, A, at(2, 2), noOp.batches(), 0);
-        assertEquals(List.of(request), SoloNode.saidTo(B, first));
-        assertEquals(List.of(request), SoloNode.saidTo(C, first));
+        assertEquals(List.of(request), SoloNode.messagesTo(B, first));
+        assertEquals(List.of(request), SoloNode.messagesTo(C, first));
     }
 
     @Test
-    void lateAnswersOfAnElectionThatIsOverChangeNothing() {
+    void leaderIgnoresLateVoteReplies() {
         SoloNode node = leader(3, FIVE, log(1));
         RoleState before = node.state;
 

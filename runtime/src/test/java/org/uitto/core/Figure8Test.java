@@ -36,10 +36,10 @@ class Figure8Test {
 
     private static boolean votesFor(NodeId candidate, long term, LogWindow candidateLog, SoloNode voter) {
         Transition answer = voter.on(new RequestVote(term, candidate, candidateLog.last(), false));
-        return SoloNode.saidTo(candidate, answer).contains(new RequestVoteReply(term, voter.self, true));
+        return SoloNode.messagesTo(candidate, answer).contains(new RequestVoteReply(term, voter.self, true));
     }
 
-    /** Hands over what {@code leader} has to say to {@code followers}, and their answers, as long as there is anything. */
+    /** Delivers the requests of {@code leader} to {@code followers}, and their replies, until there are none left. */
     private static void replicate(SoloNode leader, SoloNode... followers) {
         List<Outbound> sent = leader.replicate().sendNow();
         while (!sent.isEmpty()) {
@@ -47,7 +47,8 @@ class Figure8Test {
                 sent.stream()
                         .filter(outbound -> outbound.to().equals(follower.self))
                         .map(outbound -> follower.on(outbound.message()))
-                        .forEach(answer -> SoloNode.saidTo(leader.self, answer).forEach(leader::on));
+                        .forEach(answer ->
+                                SoloNode.messagesTo(leader.self, answer).forEach(leader::on));
             }
             sent = leader.replicate().sendNow();
         }
@@ -80,7 +81,7 @@ class Figure8Test {
 
     @Test
     @DisplayName("C1 Figure 8 (e): once an entry of term 4 is on a majority, S5 can't be elected")
-    void withAnEntryOfItsOwnTermOnAMajorityAllIsSafe() {
+    void currentTermEntryOnAMajorityCommitsEarlierEntries() {
         SoloNode s1 = leader(4, FIVE, log(1, 2));
         SoloNode s2 = node(B, 3, log(1, 2));
         SoloNode s3 = node(C, 3, log(1));

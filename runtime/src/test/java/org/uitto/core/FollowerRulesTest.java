@@ -43,12 +43,12 @@ class FollowerRulesTest {
     }
 
     private static AppendOutcome outcome(Transition transition) {
-        return ((AppendEntriesReply) SoloNode.saidTo(B, transition).get(0)).outcome();
+        return ((AppendEntriesReply) SoloNode.messagesTo(B, transition).get(0)).outcome();
     }
 
     @Test
-    @DisplayName("Figure 2, AppendEntries 2: refuses if it lacks the entry before")
-    void refusesIfItLacksTheEntryBefore() {
+    @DisplayName("Figure 2, AppendEntries 2: rejects a request if it lacks the previous entry")
+    void rejectsARequestIfThePreviousEntryIsMissing() {
         SoloNode node = following(B, 5, log(1, 1, 4));
 
         Transition missing = node.on(append(at(4, 4), entries(5, 5), 0));
@@ -58,12 +58,12 @@ class FollowerRulesTest {
         assertInstanceOf(Conflict.class, outcome(different));
         assertEquals(List.of(), missing.writes());
         assertEquals(List.of(1L, 1L, 4L), termsOf(node.log));
-        assertEquals(ElectionTimer.RESTART, missing.timer(), "a leader that is refused is a leader");
+        assertEquals(ElectionTimer.RESTART, missing.timer(), "a rejected request still resets the timer");
     }
 
     @Test
-    @DisplayName("Figure 2, AppendEntries 3: a conflicting entry goes, and all that follow it")
-    void aConflictingEntryGoesAndAllThatFollowIt() {
+    @DisplayName("Figure 2, AppendEntries 3: deletes a conflicting entry and all that follow it")
+    void truncatesFromTheFirstConflictingEntry() {
         SoloNode node = following(B, 5, log(1, 1, 2, 2, 2));
 
         Transition appended = node.on(append(at(1, 1), entries(2, 1, 3), 0));
@@ -75,7 +75,7 @@ class FollowerRulesTest {
 
     @Test
     @DisplayName("Figure 2, AppendEntries 4: appends what it does not have, and only that")
-    void appendsWhatItDoesNotHave() {
+    void appendsOnlyNewEntries() {
         SoloNode node = following(B, 5, log(1, 1, 4));
 
         Transition appended = node.on(append(at(1, 2), List.of(batch(4, 3, 3), batch(5, 6, 2)), 0));
@@ -101,19 +101,19 @@ class FollowerRulesTest {
     }
 
     @Test
-    @DisplayName("C3 a request without entries proves only what came before it")
-    void aRequestWithoutEntriesProvesOnlyItsPrev() {
+    @DisplayName("C3 an empty request matches only up to its previous index")
+    void emptyRequestMatchesOnlyUpToItsPreviousIndex() {
         SoloNode node = following(B, 5, log(1, 1, 4, 4));
 
         Transition answer = node.on(append(at(1, 2), List.of(), 4));
 
         assertEquals(new Matched(2), outcome(answer));
         assertEquals(2, node.state.commitIndex());
-        assertEquals(4, node.log.last().index(), "and cuts nothing");
+        assertEquals(4, node.log.last().index(), "nothing is truncated");
     }
 
     @Test
-    @DisplayName("C4 every acknowledgement waits for the disk, also of what was there before")
+    @DisplayName("C4 every acknowledgement waits for the disk, also for existing entries")
     void everyAcknowledgementWaitsForTheDisk() {
         SoloNode node = following(B, 5, log(1));
 
@@ -132,8 +132,8 @@ class FollowerRulesTest {
     }
 
     @Test
-    @DisplayName("C7 a late, shorter request cuts nothing")
-    void aLateShorterRequestCutsNothing() {
+    @DisplayName("C7 a late, shorter request truncates nothing")
+    void lateShorterRequestTruncatesNothing() {
         SoloNode node = following(B, 5, log(1, 1, 5, 5, 5));
 
         Transition late = node.on(append(at(1, 1), List.of(batch(1, 2, 1), batch(5, 3, 1)), 1));
@@ -144,8 +144,8 @@ class FollowerRulesTest {
     }
 
     @Test
-    @DisplayName("C11 the commit index never goes back")
-    void theCommitIndexNeverGoesBack() {
+    @DisplayName("C11 the commit index never decreases")
+    void commitIndexNeverDecreases() {
         SoloNode node = following(B, 5, log(1, 1, 1, 1));
         node.on(append(at(1, 4), List.of(), 4));
 
@@ -158,7 +158,7 @@ class FollowerRulesTest {
     }
 
     @ParameterizedTest
-    @DisplayName("C15 the hint is the last position that may still be in common")
+    @DisplayName("C15 the conflict hint is the last position that may still match")
     @CsvSource({
         // own log, prev term, prev index, hint term, hint index
         "1 1 4 4 4,   4,7,  4,5",
@@ -168,7 +168,7 @@ class FollowerRulesTest {
         "1 2 3,       2,3,  2,2",
         "1 2 3,       9,9,  3,3"
     })
-    void theHintIsTheLastPositionThatMayBeInCommon(
+    void conflictHintIsTheLastPositionThatMayMatch(
             String own, long prevTerm, long prevIndex, long hintTerm, long hintIndex) {
         long[] terms = Arrays.stream(own.split(" ")).mapToLong(Long::parseLong).toArray();
         SoloNode node = following(B, 10, log(terms));
@@ -180,7 +180,7 @@ class FollowerRulesTest {
 
     @Test
     @DisplayName("C15 an empty log refuses with nothing in common")
-    void anEmptyLogRefusesWithNothingInCommon() {
+    void emptyLogRejectsWithAZeroHint() {
         SoloNode node = following(B, 5, log());
 
         assertEquals(new Conflict(7, LogPosition.ZERO), outcome(node.on(append(at(4, 7), entries(8, 5), 7))));
@@ -189,7 +189,7 @@ class FollowerRulesTest {
 
     @Test
     @DisplayName("D17 a request from the beginning of the log is compared, not appended blindly")
-    void aRequestFromTheBeginningIsCompared() {
+    void requestFromIndexZeroIsCheckedForConflicts() {
         SoloNode node = following(B, 5, log(1, 1, 2));
 
         Transition same = node.on(append(LogPosition.ZERO, entries(1, 1, 1), 0));
@@ -200,7 +200,7 @@ class FollowerRulesTest {
     }
 
     @Test
-    void aHeartbeatCommitsAtMostWhatTheLogHasAndIsAnsweredAtOnce() {
+    void heartbeatCommitsUpToTheLastIndexAndIsAcknowledgedImmediately() {
         SoloNode node = following(B, 5, log(1, 5));
 
         Transition heard = node.on(new Heartbeat(5, B, 9, 3, true));
@@ -212,10 +212,10 @@ class FollowerRulesTest {
     }
 
     @Test
-    void aHeartbeatCommitsNothingOfWhichTheLeaderMayHaveAnother() {
+    void heartbeatDoesNotCommitEntriesThatMayConflict() {
         SoloNode node = following(B, 5, log(1, 4));
 
-        node.on(new Heartbeat(5, B, 2, 3, true)); // What the leader knows may be of before the disk was set back.
+        node.on(new Heartbeat(5, B, 2, 3, true)); // The leader's match index may predate a rollback of this disk.
         assertEquals(0, node.state.commitIndex());
 
         node.on(append(at(1, 1), entries(2, 5), 1));
@@ -229,7 +229,7 @@ class FollowerRulesTest {
 
     @ParameterizedTest
     @MethodSource("rolesThatSubmit")
-    void whoeverIsNoLeaderFollowsTheLeaderOfItsTerm(SoloNode node) {
+    void candidatesFollowTheLeaderOfTheirTerm(SoloNode node) {
         Transition appended = node.on(append(at(1, 1), entries(2, 5), 1));
 
         assertInstanceOf(Follower.class, node.state);
@@ -265,8 +265,8 @@ class FollowerRulesTest {
 
     @Test
     @DisplayName(
-            "C19 a log shorter than its leader believes is refused with its end, and nothing is committed beyond it")
-    void aLogShorterThanItsLeaderBelievesSaysSo() {
+            "C19 a log shorter than the leader assumes rejects with its last position, and commits nothing beyond it")
+    void shortLogRejectsWithItsLastPosition() {
         SoloNode node = following(B, 5, log(1, 1));
 
         Transition answer = node.on(append(at(5, 6), entries(7, 5), 6));

@@ -22,7 +22,7 @@ import org.uitto.core.PeerMessage.Matched;
 import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
 
-/** What Raft makes impossible is never passed over in silence. */
+/** A violation of a Raft invariant is never ignored silently. */
 class InvariantsTest {
     private static String violation(SoloNode node, PeerMessage message) {
         return String.valueOf(
@@ -30,7 +30,7 @@ class InvariantsTest {
     }
 
     @Test
-    @DisplayName("A16 a follower that sees two leaders of one term says so and stops")
+    @DisplayName("A16 a follower that sees two leaders of one term fails with an error")
     void aFollowerThatSeesTwoLeadersOfOneTermStops() {
         SoloNode node = following(B, 3, log(1));
 
@@ -41,7 +41,7 @@ class InvariantsTest {
     }
 
     @Test
-    @DisplayName("A16 a leader that sees another leader of its term says so and stops")
+    @DisplayName("A16 a leader that sees another leader of its term fails with an error")
     void aLeaderThatSeesAnotherOfItsTermStops() {
         SoloNode node = leader(3, THREE, log(1));
 
@@ -50,8 +50,8 @@ class InvariantsTest {
     }
 
     @Test
-    @DisplayName("C8 committed entries are never cut: a follower stops instead")
-    void committedEntriesAreNeverCut() {
+    @DisplayName("C8 committed entries are never truncated: the follower stops instead")
+    void committedEntriesAreNeverTruncated() {
         SoloNode node = following(B, 3, log(1, 1, 2));
         node.on(new AppendEntries(3, B, at(2, 3), List.of(), 2));
 

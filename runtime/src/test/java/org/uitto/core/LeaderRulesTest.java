@@ -33,7 +33,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
 
-/** What a leader counts and commits (paper §5.3, §5.4); scenarios C. */
+/** Tests how a leader counts replicas and commits entries (paper §5.3, §5.4); scenarios C. */
 class LeaderRulesTest {
     private static AppendEntriesReply matched(long term, NodeId from, long index) {
         return new AppendEntriesReply(term, from, new Matched(index));
@@ -45,7 +45,7 @@ class LeaderRulesTest {
 
     @Test
     @DisplayName("C1 an entry of an earlier term is not committed by counting, but with one of this term")
-    void anEarlierTermIsCommittedOnlyWithThisOne() {
+    void commitsEarlierTermsOnlyWithACurrentTermEntry() {
         SoloNode node = leader(4, FIVE, log(1, 2, 2));
 
         node.on(matched(4, B, 3));
@@ -75,8 +75,8 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C3 an answer counts for what it proves, though the follower may hold more")
-    void anAnswerCountsForWhatItProves() {
+    @DisplayName("C3 a reply counts only up to its match index, even if the follower has more")
+    void replyCountsOnlyUpToItsMatchIndex() {
         SoloNode node = leader(4, THREE, log(1, 1, 1));
         node.persisted();
 
@@ -88,7 +88,7 @@ class LeaderRulesTest {
 
     @Test
     @DisplayName("C8 a stale refusal does not move nextIndex to matchIndex or below")
-    void aStaleRefusalMovesNothing() {
+    void ignoresAStaleRejection() {
         SoloNode node = leader(4, THREE, log(1, 1, 1));
         node.on(matched(4, B, 3));
         Progress before = node.progressOf(B);
@@ -100,8 +100,8 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C8 a refusal of another request than the one under way moves nothing while probing")
-    void aRefusalOfAnotherProbeMovesNothing() {
+    @DisplayName("C8 while probing, a rejection of another request than the one in flight is ignored")
+    void ignoresTheRejectionOfAnEarlierProbe() {
         SoloNode node = leader(4, THREE, log(1, 1, 1, 2, 2));
         node.replicate();
         node.on(conflict(4, B, 5, at(1, 3)));
@@ -113,7 +113,7 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C9 matchIndex only grows, whatever answers come twice or late")
+    @DisplayName("C9 matchIndex only grows, even with duplicate or late replies")
     void matchIndexOnlyGrows() {
         SoloNode node = leader(4, THREE, log(1, 1, 1));
 
@@ -127,8 +127,8 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C9 an answer of an earlier term does not count")
-    void anAnswerOfAnEarlierTermDoesNotCount() {
+    @DisplayName("C9 a reply of an earlier term does not count")
+    void ignoresAReplyOfAnEarlierTerm() {
         SoloNode node = leader(4, THREE, log(1, 1, 1));
         RoleState before = node.state;
 
@@ -138,8 +138,8 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C10 of a peer that has started anew only what it proved durably is kept")
-    void ofAPeerThatStartedAnewOnlyTheProvenIsKept() {
+    @DisplayName("C10 after a peer restarts, only its durable match index is kept")
+    void probesFromMatchIndexAfterAPeerRestarts() {
         SoloNode node = leader(4, THREE, log(1, 1, 1));
         node.on(matched(4, B, 4));
         node.propose(batch(4, 5, 1).payloads());
@@ -151,13 +151,13 @@ class LeaderRulesTest {
         assertEquals(5, node.progressOf(B).nextIndex());
         assertEquals(4, node.progressOf(B).matchIndex());
         assertEquals(Mode.PROBE, node.progressOf(B).mode());
-        assertEquals(1, SoloNode.saidTo(B, node.replicate()).size());
+        assertEquals(1, SoloNode.messagesTo(B, node.replicate()).size());
         node.peerRestarted(new NodeId("stranger"));
     }
 
     @Test
-    @DisplayName("C12 the commit index is what a quorum holds, by the definition, whatever comes in which order")
-    void theCommitIndexIsWhatAQuorumHolds() {
+    @DisplayName("C12 the commit index is the highest index on a quorum, for any order of replies")
+    void commitIndexIsTheHighestIndexOnAQuorum() {
         SplittableRandom random = new SplittableRandom(12);
         for (int round = 0; round < 300; round++) {
             int size = 1 + random.nextInt(5);
@@ -195,7 +195,7 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C17 a write that became durable too late for its place in the log does not count")
+    @DisplayName("C17 a late write confirmation for a replaced entry does not count")
     void aWriteOfAReplacedEntryDoesNotCount() {
         SoloNode node = leader(4, THREE, log(1, 1));
         node.on(matched(4, B, 3));
@@ -211,8 +211,8 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C23 commits by its followers while its own write is under way (thesis §10.2.1)")
-    void commitsByItsFollowersWhileItsOwnWriteIsUnderWay() {
+    @DisplayName("C23 commits with its followers while its own write is in progress (thesis §10.2.1)")
+    void commitsWithFollowersBeforeItsOwnWriteCompletes() {
         SoloNode node = leader(4, THREE, log());
 
         node.on(matched(4, B, 1));
@@ -225,7 +225,7 @@ class LeaderRulesTest {
 
     @Test
     @DisplayName("C25 a node alone in its group commits only what is durable")
-    void aNodeAloneCommitsOnlyWhatIsDurable() {
+    void singleNodeCommitsOnlyDurableEntries() {
         SoloNode node = leader(2, List.of(A), log(1));
         assertEquals(0, node.state.commitIndex());
 
@@ -233,12 +233,12 @@ class LeaderRulesTest {
         assertEquals(0, node.state.commitIndex());
         node.persisted(at(2, 2), node.state.current());
 
-        assertEquals(2, node.state.commitIndex(), "C24 and with it all that was there before");
+        assertEquals(2, node.state.commitIndex(), "C24 earlier entries are committed with it");
     }
 
     @Test
-    @DisplayName("E10 whoever is no voter does not count")
-    void whoeverIsNoVoterDoesNotCount() {
+    @DisplayName("E10 non-voters do not count")
+    void nonVotersDoNotCount() {
         SoloNode node = leader(4, THREE, log());
         node.persisted();
 
@@ -262,7 +262,7 @@ class LeaderRulesTest {
     }
 
     @Test
-    void aHeartbeatTellsEachFollowerOfNoMoreThanItIsKnownToHold() {
+    void heartbeatCommitIndexIsCappedAtMatchIndex() {
         SoloNode node = leader(4, THREE, log(1, 1));
         node.persisted();
         node.on(matched(4, B, 3));
@@ -270,12 +270,12 @@ class LeaderRulesTest {
         Transition tick = node.heartbeatTick();
 
         assertEquals(3, node.state.commitIndex());
-        assertEquals(List.of(new Heartbeat(4, A, 3, 0, false)), SoloNode.saidTo(B, tick));
-        assertEquals(List.of(new Heartbeat(4, A, 0, 0, false)), SoloNode.saidTo(C, tick));
+        assertEquals(List.of(new Heartbeat(4, A, 3, 0, false)), SoloNode.messagesTo(B, tick));
+        assertEquals(List.of(new Heartbeat(4, A, 0, 0, false)), SoloNode.messagesTo(C, tick));
     }
 
     @Test
-    void anAnswerOfALaterTermEndsTheLeadership() {
+    void stepsDownOnAReplyOfALaterTerm() {
         SoloNode node = leader(4, THREE, log(1));
 
         node.on(matched(5, B, 2));
@@ -285,7 +285,7 @@ class LeaderRulesTest {
     }
 
     @Test
-    void everyAnswerIsASignOfLife() {
+    void everyReplyUpdatesTheLastContactTime() {
         SoloNode node = leader(4, THREE, log(1));
         for (PeerMessage answer :
                 List.of(matched(4, B, 0), conflict(4, B, 1, LogPosition.ZERO), new HeartbeatReply(4, B, 0, false))) {
@@ -298,14 +298,14 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C16 what is sent begins right behind what is said to come before it")
-    void whatIsSentBeginsRightBehindItsPrev() {
+    @DisplayName("C16 the entries of a request directly follow its previous position")
+    void sentEntriesDirectlyFollowThePreviousPosition() {
         SoloNode node = leader(4, THREE, log(1, 1, 2, 3));
         for (long next = 1; next <= 5; next++) {
             node.assume(B, Progress.probing(next, node.nowNanos));
 
             AppendEntries request =
-                    (AppendEntries) SoloNode.saidTo(B, node.replicate()).get(0);
+                    (AppendEntries) SoloNode.messagesTo(B, node.replicate()).get(0);
 
             assertEquals(node.log.positionAt(next - 1), request.prev());
             assertEquals(next, request.batches().get(0).firstIndex());
@@ -314,8 +314,8 @@ class LeaderRulesTest {
     }
 
     @Test
-    @DisplayName("C14 C3 the answer to a heartbeat says nothing of the log, and moves nothing that is looked for")
-    void theAnswerToAHeartbeatSaysNothingOfTheLog() {
+    @DisplayName("C14 C3 a heartbeat reply carries no log position and does not affect probing")
+    void heartbeatReplyDoesNotAffectProbing() {
         SoloNode node = leader(4, THREE, log(1, 1, 1, 2, 2));
         node.replicate();
         node.on(conflict(4, B, 5, at(1, 3)));

@@ -11,7 +11,7 @@ import org.uitto.core.RoleState.ReadRounds;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
 
-/** A leader and one follower that talk to each other by their rules until the follower has the leader's log. */
+/** Exchanges messages between a leader and one follower until their logs match. */
 final class LogRepair {
     final SoloNode leader;
     final SoloNode follower;
@@ -40,22 +40,22 @@ final class LogRepair {
                 limits);
     }
 
-    /** Talks until nothing is left to say. Answers the number of requests it took. */
+    /** Exchanges messages until none are left, and returns the number of requests. */
     int run() {
         int requests = 0;
-        List<PeerMessage> sent = SoloNode.saidTo(SoloNode.B, leader.replicate());
+        List<PeerMessage> sent = SoloNode.messagesTo(SoloNode.B, leader.replicate());
         while (!sent.isEmpty()) {
             for (PeerMessage message : sent) {
                 requests++;
                 AppendEntries request = (AppendEntries) message;
-                for (PeerMessage reply : SoloNode.saidTo(SoloNode.A, follower.on(request))) {
+                for (PeerMessage reply : SoloNode.messagesTo(SoloNode.A, follower.on(request))) {
                     if (((AppendEntriesReply) reply).outcome() instanceof Conflict) {
                         refusals++;
                     }
                     leader.on(reply);
                 }
             }
-            sent = SoloNode.saidTo(SoloNode.B, leader.replicate());
+            sent = SoloNode.messagesTo(SoloNode.B, leader.replicate());
         }
         return requests;
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.log.internal.LogWindow;
 
-/** How a follower's log becomes its leader's, and how many round trips that takes (paper §5.3). */
+/** Tests that a follower's log converges to the leader's, and how many round trips that takes (paper §5.3). */
 class LogRepairTest {
     private static final ProtocolLimits SMALL = new ProtocolLimits(100, 200, 50, 60, 2, 1_000, 1, 0);
 
@@ -44,15 +44,15 @@ class LogRepairTest {
         assertEquals(refusals, repair.refusals, name);
     }
 
-    /** A log whose terms grow by chance, beginning as {@code common} does. */
-    private static long[] grown(SplittableRandom random, List<Long> common, int length, int terms, int parity) {
+    /** Returns a log with the prefix {@code common}, followed by randomly increasing terms. */
+    private static long[] randomTerms(SplittableRandom random, List<Long> common, int length, int terms, int parity) {
         List<Long> all = new ArrayList<>(common);
         long term = common.isEmpty() ? 1 : common.get(common.size() - 1);
         while (all.size() < length) {
             if (random.nextInt(4) == 0) {
                 term = Math.min(terms, term + 1 + random.nextInt(3));
             }
-            // Terms after the parting are another set on either side, as only one leader creates entries of a term.
+            // After the logs diverge, their terms are disjoint, because only one leader creates entries in a term.
             long own = term + Math.floorMod(parity - term, 2);
             all.add(Math.max(own, all.isEmpty() ? 0 : all.get(all.size() - 1)));
             term = own;
@@ -60,7 +60,7 @@ class LogRepairTest {
         return all.stream().mapToLong(Long::longValue).toArray();
     }
 
-    /** The terms of entries of either log behind the last in common. */
+    /** Returns the terms in either log after the common prefix. */
     private static Set<Long> conflictingTerms(LogWindow one, LogWindow other) {
         List<Long> ours = termsOf(one);
         List<Long> theirs = termsOf(other);
@@ -80,12 +80,12 @@ class LogRepairTest {
             SplittableRandom random = new SplittableRandom(seed);
             int terms = 1 + random.nextInt(30);
             List<Long> common = new ArrayList<>();
-            for (long term : grown(random, List.of(), random.nextInt(20), terms, 0)) {
+            for (long term : randomTerms(random, List.of(), random.nextInt(20), terms, 0)) {
                 common.add(term);
             }
-            long[] ours = grown(random, common, common.size() + 1 + random.nextInt(40), terms, 0);
+            long[] ours = randomTerms(random, common, common.size() + 1 + random.nextInt(40), terms, 0);
             LogWindow leading = log(ours);
-            LogWindow following = log(grown(random, common, common.size() + random.nextInt(60), terms, 1));
+            LogWindow following = log(randomTerms(random, common, common.size() + random.nextInt(60), terms, 1));
             int conflicting = conflictingTerms(leading, following).size();
             LogRepair repair =
                     new LogRepair(terms + 9, leading, following, random.nextBoolean() ? SMALL : SoloNode.LIMITS);

@@ -27,11 +27,11 @@ final class Logs {
         return log;
     }
 
-    /** The like, but the first entry is a configuration: nodes a, b and c on their first storages. */
+    /** Like {@link #log}, but the first entry is a configuration: nodes a, b and c on their first storages. */
     static LogWindow configured(long... terms) {
         Configuration configuration = Configuration.of(SoloNode.THREE);
         for (NodeId node : SoloNode.THREE) {
-            configuration = configuration.with(node, KnownStorages.storageOf(node));
+            configuration = configuration.with(node, FakeStorageView.storageOf(node));
         }
         List<EntryBatch> batches = new ArrayList<>(List.of(configuration(at(terms[0], 1), configuration)));
         for (int i = 1; i < terms.length; i++) {
@@ -42,7 +42,7 @@ final class Logs {
         return log;
     }
 
-    /** An entry that says who takes part. */
+    /** A configuration entry. */
     static EntryBatch configuration(LogPosition at, Configuration configuration) {
         return new EntryBatch(at, Payloads.single(EntryKind.CONFIGURATION, configuration.toBytes()));
     }

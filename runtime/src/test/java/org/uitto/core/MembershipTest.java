@@ -12,7 +12,7 @@ import static org.uitto.core.SoloNode.C;
 import static org.uitto.core.SoloNode.D;
 import static org.uitto.core.SoloNode.LIMITS;
 import static org.uitto.core.SoloNode.THREE;
-import static org.uitto.core.SoloNode.saidTo;
+import static org.uitto.core.SoloNode.messagesTo;
 
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,10 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
 import org.uitto.log.TermAndVote;
 
-/** A leader's rules for who takes part (paper §6). Node a leads b and c in term 2; its log begins with a configuration. */
+/**
+ * Tests the leader's rules for membership changes (paper §6). Node a leads b and c in term 2; its log starts with a
+ * configuration.
+ */
 class MembershipTest {
     private static final Member AT_D = Member.at("127.0.0.1:4");
     private static final StorageId OF_D = new StorageId(0xd);
@@ -55,14 +58,14 @@ class MembershipTest {
 
     MembershipTest() {
         for (NodeId peer : List.of(B, C)) {
-            leader.storages.started(peer, KnownStorages.storageOf(peer), 1);
-            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, KnownStorages.storageOf(peer)));
+            leader.storages.started(peer, FakeStorageView.storageOf(peer), 1);
+            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, FakeStorageView.storageOf(peer)));
         }
         leader.on(new RequestVoteReply(2, B, true));
     }
 
     /** The leader's own disk and {@code peers} have all of its log. */
-    private void everythingIsOn(NodeId... peers) {
+    private void replicateAllTo(NodeId... peers) {
         leader.persisted();
         for (NodeId peer : peers) {
             leader.on(new AppendEntriesReply(
@@ -92,7 +95,7 @@ class MembershipTest {
         assertTrue(refusalOf(addD()).orElseThrow().maySucceedLater());
         assertTrue(change(addD()).writes().isEmpty());
 
-        everythingIsOn(B);
+        replicateAllTo(B);
 
         assertEquals(Optional.empty(), refusalOf(addD()));
     }
@@ -100,94 +103,93 @@ class MembershipTest {
     @Test
     @DisplayName("E5 one change in flight, on every path")
     void refusesAChangeWhileAnotherIsNotCommitted() {
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         change(addD());
 
         assertTrue(refusalOf(MembershipChange.NONE.removing(C)).orElseThrow().maySucceedLater());
         leader.storages.started(D, OF_D, 1);
         Transition stored = leader.on(
                 new AppendEntriesReply(2, D, new Stored(leader.log.last().index())));
-        assertTrue(stored.writes().isEmpty(), "A newcomer's storage is not taken in meanwhile");
+        assertTrue(stored.writes().isEmpty(), "A rejoining node's storage is not admitted meanwhile");
     }
 
     @Test
-    void aNewNodeLearnsTheLogFirstAndIsThenPromotedByItself() {
-        everythingIsOn(B, C);
+    void newNodeCatchesUpAsLearnerAndIsPromotedAutomatically() {
+        replicateAllTo(B, C);
         change(addD());
         assertEquals(Set.of(D), configuration().learners());
         assertEquals(Set.of(A, B, C, D), configuration().target());
 
-        everythingIsOn(B);
-        assertInstanceOf(AppendEntries.class, saidTo(D, leader.replicate()).get(0));
+        replicateAllTo(B);
+        assertInstanceOf(AppendEntries.class, messagesTo(D, leader.replicate()).get(0));
         leader.storages.started(D, OF_D, 1);
         leader.on(new AppendEntriesReply(2, D, new Stored(leader.log.last().index())));
         assertEquals(Optional.of(OF_D), configuration().storageOf(D));
-        everythingIsOn(B);
-        assertFalse(configuration().isJoint(), "It has its say only once it knows that it was admitted");
+        replicateAllTo(B);
+        assertFalse(configuration().isJoint(), "It can vote only once it knows that it was admitted");
         leader.replicate();
-        everythingIsOn(D);
+        replicateAllTo(D);
 
         assertEquals(Set.of(A, B, C, D), configuration().voters());
         assertEquals(Set.of(A, B, C), configuration().outgoing());
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         assertEquals(Set.of(A, B, C, D), configuration().voters());
         assertFalse(configuration().isJoint());
     }
 
     @Test
-    void oneThatHasItsSayInAnIdleGroupIsAskedToSaySo() {
-        everythingIsOn(B, C);
+    void admittedLearnerIsProbedInAnIdleGroup() {
+        replicateAllTo(B, C);
         change(addD());
-        everythingIsOn(B);
+        replicateAllTo(B);
         leader.storages.started(D, OF_D, 1);
         leader.on(new AppendEntriesReply(2, D, new Stored(leader.log.last().index())));
-        everythingIsOn(B);
+        replicateAllTo(B);
         leader.replicate();
         leader.on(new AppendEntriesReply(2, D, new Stored(leader.log.last().index())));
-        assertTrue(saidTo(D, leader.replicate()).isEmpty(), "It has all of the log");
+        assertTrue(messagesTo(D, leader.replicate()).isEmpty(), "It has all of the log");
 
         leader.on(new PeerMessage.HeartbeatReply(2, D, 0, false));
 
-        assertInstanceOf(AppendEntries.class, saidTo(D, leader.replicate()).get(0));
+        assertInstanceOf(AppendEntries.class, messagesTo(D, leader.replicate()).get(0));
     }
 
     @Test
     @DisplayName("E3 nothing is committed by one of the two majorities alone")
     void aJointConfigurationTakesBothMajorities() {
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         leader.assumeConfiguration(configuration()
                 .withLearners(Map.of(D, AT_D, SoloNode.E, Member.UNKNOWN))
                 .jointWith(Set.of(A, D, SoloNode.E)));
         long committed = leader.leader().commitIndex();
 
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         assertEquals(committed, leader.leader().commitIndex(), "Only the old majority has it");
     }
 
     @Test
-    @DisplayName(
-            "E17 one that was removed by a configuration which is not committed stands for election (thesis §4.2.2)")
-    void whoIsNoVoterByAnUncommittedConfigurationMayBeNeeded() {
+    @DisplayName("E17 a node removed by an uncommitted configuration still campaigns (thesis §4.2.2)")
+    void nodeWithUncommittedRemovalStillCampaigns() {
         SoloNode follower = SoloNode.follower(2, configured(1));
         follower.on(new AppendEntries(2, B, at(1, 1), List.of(), 1));
         follower.assumeConfiguration(Configuration.of(List.of(B, C)));
 
-        assertInstanceOf(RoleState.PreCandidate.class, follower.electionTimeoutTo());
+        assertInstanceOf(RoleState.PreCandidate.class, follower.stateAfterElectionTimeout());
     }
 
     @Test
-    void whoIsNoVoterByACommittedConfigurationLeavesElectionsToOthers() {
+    void nodeWithCommittedRemovalDoesNotCampaign() {
         SoloNode follower = SoloNode.follower(2, configured(1));
         follower.assumeConfiguration(Configuration.of(List.of(B, C)));
         follower.on(new AppendEntries(
                 2, B, follower.log.last(), List.of(), follower.log.last().index()));
 
-        assertInstanceOf(RoleState.Follower.class, follower.electionTimeoutTo());
+        assertInstanceOf(RoleState.Follower.class, follower.stateAfterElectionTimeout());
     }
 
     @Test
-    @DisplayName("E4 a configuration that is cut off counts no more")
-    void aFollowerGoesBackToTheConfigurationBeforeTheOneThatIsCutOff() {
+    @DisplayName("E4 a truncated configuration no longer applies")
+    void followerRevertsATruncatedConfiguration() {
         SoloNode follower = SoloNode.follower(2, configured(1));
         Configuration added = follower.view.configuration().withLearners(Map.of(D, AT_D));
         follower.on(new AppendEntries(2, B, at(1, 1), List.of(Logs.configuration(at(2, 2), added)), 1));
@@ -201,67 +203,67 @@ class MembershipTest {
     @Test
     @DisplayName("E7 a leader that is removed hands over once that is committed")
     void aRemovedLeaderLeadsUntilThatIsCommittedAndThenHandsOver() {
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         change(MembershipChange.NONE.removing(A));
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         assertTrue(configuration().isJoint());
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         assertEquals(Set.of(B, C), configuration().voters());
         leader.heartbeatTick();
-        assertEquals(Optional.empty(), leader.leader().transfer(), "It still leads: nobody knows that it is removed");
-        everythingIsOn(B, C);
+        assertEquals(Optional.empty(), leader.leader().transfer(), "It still leads: its removal is not committed");
+        replicateAllTo(B, C);
 
         leader.heartbeatTick();
         assertTrue(leader.leader().transfer().isPresent());
         Transition held = leader.proposalsHeld();
 
-        assertTrue(saidTo(B, held).stream().anyMatch(TimeoutNow.class::isInstance)
-                || saidTo(C, held).stream().anyMatch(TimeoutNow.class::isInstance));
+        assertTrue(messagesTo(B, held).stream().anyMatch(TimeoutNow.class::isInstance)
+                || messagesTo(C, held).stream().anyMatch(TimeoutNow.class::isInstance));
     }
 
     @Test
-    void aRemovedLeaderWithoutASuccessorMakesWay() {
-        everythingIsOn(B, C);
+    void removedLeaderWithoutASuccessorStepsDown() {
+        replicateAllTo(B, C);
         change(MembershipChange.NONE.removing(A));
-        everythingIsOn(B, C);
-        everythingIsOn(B, C);
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
+        replicateAllTo(B, C);
+        replicateAllTo(B, C);
         leader.nowNanos += LIMITS.electionTimeoutMinNanos();
 
         leader.heartbeatTick();
 
         assertInstanceOf(Follower.class, leader.state);
-        assertInstanceOf(Follower.class, leader.electionTimeoutTo(), "It is none of those who decide");
+        assertInstanceOf(Follower.class, leader.stateAfterElectionTimeout(), "It is not a voter");
     }
 
     @Test
-    @DisplayName("E8 one that was removed without hearing so is told, and disturbs nobody")
-    void aRemovedNodeThatAsksToBeElectedIsSentTheLogUntilItKnows() {
-        everythingIsOn(B, C);
+    @DisplayName("E8 a node that missed its removal is notified, and does not disrupt the group")
+    void removedNodeThatCampaignsIsSentItsRemoval() {
+        replicateAllTo(B, C);
         change(MembershipChange.NONE.removing(C));
-        everythingIsOn(B);
-        everythingIsOn(B);
-        everythingIsOn(B);
+        replicateAllTo(B);
+        replicateAllTo(B);
+        replicateAllTo(B);
         assertEquals(Set.of(A, B), configuration().voters());
         leader.nowNanos += LIMITS.electionTimeoutMaxNanos() - 1;
-        everythingIsOn(B);
+        replicateAllTo(B);
         leader.nowNanos += 1;
         leader.heartbeatTick();
-        assertFalse(leader.leader().progress().containsKey(C), "It is silent and gone");
+        assertFalse(leader.leader().progress().containsKey(C), "It is unresponsive and no longer tracked");
 
         Transition asked = leader.on(new RequestPreVote(2, C, at(2, 3)));
         assertInstanceOf(Leader.class, leader.state);
         assertTrue(asked.next().term() == 2);
-        assertInstanceOf(AppendEntries.class, saidTo(C, leader.replicate()).get(0));
-        everythingIsOn(C);
+        assertInstanceOf(AppendEntries.class, messagesTo(C, leader.replicate()).get(0));
+        replicateAllTo(C);
         leader.heartbeatTick();
 
-        assertFalse(leader.leader().progress().containsKey(C), "It knows, and is left alone");
+        assertFalse(leader.leader().progress().containsKey(C), "It knows of its removal and is no longer tracked");
     }
 
     @Test
     @DisplayName("E12 a learner never leads")
-    void aLearnerNeverStandsForElection() {
+    void learnerNeverCampaigns() {
         Configuration group = Configuration.of(List.of(B, C)).withLearners(Map.of(A, Member.UNKNOWN));
         SoloNode learner = SoloNode.following(B, 2, Logs.log());
         learner.log.apply(new EntriesAppended(
@@ -276,8 +278,8 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("one that is to become a voter stands: the one voter that could be elected may need its vote")
-    void oneThatIsToBecomeAVoterStandsForElection() {
+    @DisplayName("a learner that is being promoted campaigns: the only electable voter may need its vote")
+    void learnerBeingPromotedCampaigns() {
         Configuration group = Configuration.of(List.of(B, C))
                 .withLearners(Map.of(A, Member.UNKNOWN))
                 .towards(Set.of(A, B));
@@ -289,13 +291,13 @@ class MembershipTest {
         learner.electionTimeout();
         assertInstanceOf(PreCandidate.class, learner.state);
         learner.on(new PeerMessage.RequestPreVoteReply(2, B, 2, true));
-        assertInstanceOf(PreCandidate.class, learner.state, "its own vote is none");
+        assertInstanceOf(PreCandidate.class, learner.state, "its own vote does not count");
         learner.on(new PeerMessage.RequestPreVoteReply(2, C, 2, true));
         assertInstanceOf(Candidate.class, learner.state);
     }
 
     @Test
-    @DisplayName("E11 a learner votes for one who knows that it is a voter")
+    @DisplayName("E11 a learner votes for a candidate that knows of its promotion")
     void aLearnerThatDoesNotKnowThatItWasPromotedVotes() {
         Configuration group = Configuration.of(List.of(B, C)).withLearners(Map.of(A, Member.UNKNOWN));
         SoloNode learner = SoloNode.follower(2, Logs.log());
@@ -305,15 +307,15 @@ class MembershipTest {
 
         Transition asked = learner.on(new PeerMessage.RequestVote(3, B, at(2, 5), false));
 
-        assertEquals(List.of(new RequestVoteReply(3, A, true)), saidTo(B, asked));
+        assertEquals(List.of(new RequestVoteReply(3, A, true)), messagesTo(B, asked));
     }
 
     @Test
-    @DisplayName("E14 a change after which nobody could decide is refused unless forced")
+    @DisplayName("E14 a change that would lose the quorum is refused unless forced")
     void refusesToRemoveALiveNodeWhileAnotherIsDead() {
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         leader.nowNanos += LIMITS.electionTimeoutMaxNanos();
-        everythingIsOn(B);
+        replicateAllTo(B);
 
         Refusal refusal = refusalOf(MembershipChange.NONE.removing(B)).orElseThrow();
         assertFalse(refusal.maySucceedLater());
@@ -327,21 +329,21 @@ class MembershipTest {
                 "The dead one is replaced");
     }
 
-    /** Found by seed 12774: the voter to be was a newcomer, which a new leader had not heard say so. */
+    /** Found by seed 12774: the remaining voter was rejoining, and the new leader did not know that yet. */
     @Test
-    void onlyThoseWhoHaveAnsweredThisLeaderAreToDecideAlone() {
-        everythingIsOn(B);
+    void remainingVotersMustHaveRepliedToThisLeader() {
+        replicateAllTo(B);
 
         Refusal tooSoon = refusalOf(MembershipChange.NONE.removing(B)).orElseThrow();
 
         assertTrue(tooSoon.maySucceedLater());
-        everythingIsOn(C);
+        replicateAllTo(C);
         assertEquals(Optional.empty(), refusalOf(MembershipChange.NONE.removing(B)));
     }
 
     @Test
-    void refusesWhatMakesNoSense() {
-        everythingIsOn(B, C);
+    void refusesInvalidChanges() {
+        replicateAllTo(B, C);
 
         assertFalse(refusalOf(MembershipChange.NONE.removing(D)).orElseThrow().maySucceedLater());
         assertFalse(refusalOf(MembershipChange.NONE.promoting(D)).orElseThrow().maySucceedLater());
@@ -350,9 +352,9 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("E16 what is known of the others is kept when members change")
+    @DisplayName("E16 follower progress is kept when members change")
     void progressIsKeptWhenMembersChange() {
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         Progress before = leader.progressOf(B);
 
         change(addD());
@@ -374,11 +376,11 @@ class MembershipTest {
                                 .configuration()
                                 .withLearners(Map.of(D, AT_D))
                                 .jointWith(Set.of(C, D))))));
-        candidate.storages.started(B, KnownStorages.storageOf(B), 1);
-        candidate.storages.started(C, KnownStorages.storageOf(C), 1);
+        candidate.storages.started(B, FakeStorageView.storageOf(B), 1);
+        candidate.storages.started(C, FakeStorageView.storageOf(C), 1);
 
         candidate.on(new RequestVoteReply(2, B, true));
-        assertInstanceOf(Candidate.class, candidate.state, "The old majority alone elects nobody");
+        assertInstanceOf(Candidate.class, candidate.state, "The old majority alone cannot elect a leader");
         candidate.on(new RequestVoteReply(2, C, true));
         assertInstanceOf(Candidate.class, candidate.state, "One of two is no majority");
         candidate.on(new RequestVoteReply(2, D, true));
@@ -387,27 +389,27 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("E5 no change is begun, and none goes on, while leadership is being handed over")
-    void nothingChangesWhileLeadershipIsHandedOver() {
-        everythingIsOn(B, C);
+    @DisplayName("E5 no change starts or continues during a leadership transfer")
+    void refusesChangesDuringALeadershipTransfer() {
+        replicateAllTo(B, C);
         leader.transferTo(B);
 
         assertTrue(refusalOf(addD()).orElseThrow().maySucceedLater());
         assertTrue(change(addD()).writes().isEmpty());
 
         leader.nowNanos += LIMITS.electionTimeoutMaxNanos() - 1;
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         leader.nowNanos += 1;
-        leader.heartbeatTick(); // It has given up.
+        leader.heartbeatTick(); // The transfer has timed out.
         assertEquals(Optional.empty(), refusalOf(addD()));
     }
 
     @Test
-    @DisplayName("E22 a node can't come to where another member is, however that is written, unless that one leaves")
+    @DisplayName("E22 a node cannot use another member's address, in any spelling, unless that member leaves")
     void refusesAnAddressThatAnotherMemberHas() {
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         change(addD());
-        everythingIsOn(B, C);
+        replicateAllTo(B, C);
         NodeId x = new NodeId("x");
 
         Refusal refusal = refusalOf(MembershipChange.NONE.adding(x, Member.at("LOCALHOST:4")))
@@ -423,9 +425,9 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("E22 what a node said itself, and hears under another name, changes nothing")
-    void itsOwnWordsAreForNobody() {
-        everythingIsOn(B, C);
+    @DisplayName("E22 a node ignores its own messages when they reach it under another name")
+    void ignoresItsOwnMessages() {
+        replicateAllTo(B, C);
         Leader before = leader.leader();
 
         leader.on(new AppendEntries(2, A, leader.log.last(), List.of(), 1));

@@ -41,16 +41,16 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
 
-/** Pre-vote, loyalty to a leader and check-quorum (thesis §4.2.3, §6.2, §9.6); scenarios B. */
+/** Pre-vote, leader stickiness and check-quorum (thesis §4.2.3, §6.2, §9.6); scenarios B. */
 class PreVoteTest {
     private static boolean wouldGrant(Transition transition, NodeId asker) {
-        return ((RequestPreVoteReply) SoloNode.saidTo(asker, transition).get(0)).granted();
+        return ((RequestPreVoteReply) SoloNode.messagesTo(asker, transition).get(0)).granted();
     }
 
-    /** What {@code answerer} says to {@code asker}'s question to it, handed to {@code asker}. */
+    /** Delivers the requests of {@code asker} to {@code answerer}, and the replies back. */
     private static void ask(SoloNode asker, Transition asked, SoloNode answerer) {
-        for (PeerMessage request : SoloNode.saidTo(answerer.self, asked)) {
-            for (PeerMessage reply : SoloNode.saidTo(asker.self, answerer.on(request))) {
+        for (PeerMessage request : SoloNode.messagesTo(answerer.self, asked)) {
+            for (PeerMessage reply : SoloNode.messagesTo(asker.self, answerer.on(request))) {
                 asker.on(reply);
             }
         }
@@ -62,7 +62,7 @@ class PreVoteTest {
     }
 
     @Test
-    void asksBeforeItRaisesItsTerm() {
+    void requestsPreVotesBeforeIncrementingItsTerm() {
         SoloNode node = follower(4, log(1, 4));
 
         Transition asking = node.electionTimeout();
@@ -83,7 +83,7 @@ class PreVoteTest {
     }
 
     @Test
-    void whoseLeaderHasCrashedStandsSoonAndHelpsOthers() {
+    void leaderCrashHastensTheElectionAndAllowsPreVotes() {
         SoloNode node = followingC(0);
         assertFalse(wouldGrant(node.on(new RequestPreVote(3, B, at(3, 2))), B));
 
@@ -95,7 +95,7 @@ class PreVoteTest {
     }
 
     @Test
-    void theCrashOfAnotherIsNoReasonToStand() {
+    void followerCrashDoesNotStartAnElection() {
         SoloNode node = followingC(0);
 
         Transition crashed = node.peerCrashed(B);
@@ -106,7 +106,7 @@ class PreVoteTest {
     }
 
     @Test
-    void whereLeasesCountNoNewsOfACrashEndsOne() {
+    void crashNoticeIsIgnoredWhenLeasesAreEnabled() {
         SoloNode node = followingC(90);
 
         Transition crashed = node.peerCrashed(C);
@@ -115,9 +115,12 @@ class PreVoteTest {
         assertFalse(wouldGrant(node.on(new RequestPreVote(3, B, at(3, 2))), B));
     }
 
-    /** The order of a crash under load: the one with the longer log hears of it first, asks, and is refused out of loyalty. */
+    /**
+     * A crash under load: the node with the longer log notices it first, requests pre-votes, and is rejected because of
+     * leader stickiness.
+     */
     @Test
-    void whoKnowsMoreThanOneThatAsksSoonAsksAgain() {
+    void preVoteFromAShorterLogHastensTheElection() {
         SoloNode ahead = preCandidate(3, THREE, log(1, 3, 3));
         RequestPreVote ofOneBehind = new RequestPreVote(3, B, at(3, 2));
 
@@ -134,25 +137,25 @@ class PreVoteTest {
         assertEquals(
                 ElectionTimer.KEEP,
                 candidate(3, THREE, log(1, 3, 3)).on(ofOneBehind).timer(),
-                "votes are under way");
+                "an election is in progress");
         assertEquals(
                 ElectionTimer.KEEP,
                 leader(3, THREE, log(1, 3, 3)).on(ofOneBehind).timer());
     }
 
-    /** What made every fourth failover take a second: each had the other's pre-vote, and then voted for itself. */
+    /** This made one failover in four take a second: each node had the other's pre-vote, and then voted for itself. */
     @Test
-    void ofTwoThatAskAtOnceOneStands() {
+    void onlyOneOfTwoConcurrentPreCandidatesCampaigns() {
         SoloNode first = follower(3, log(1, 3));
         SoloNode second = new SoloNode(
                 B, THREE, log(1, 3), new Follower(new TermAndVote(3, Optional.empty()), 0, Optional.empty()));
         RequestPreVote ofFirst =
-                (RequestPreVote) SoloNode.saidTo(B, first.electionTimeout()).get(0);
-        RequestPreVote ofSecond =
-                (RequestPreVote) SoloNode.saidTo(A, second.electionTimeout()).get(0);
+                (RequestPreVote) SoloNode.messagesTo(B, first.electionTimeout()).get(0);
+        RequestPreVote ofSecond = (RequestPreVote)
+                SoloNode.messagesTo(A, second.electionTimeout()).get(0);
 
-        PeerMessage toFirst = SoloNode.saidTo(A, second.on(ofFirst)).get(0);
-        PeerMessage toSecond = SoloNode.saidTo(B, first.on(ofSecond)).get(0);
+        PeerMessage toFirst = SoloNode.messagesTo(A, second.on(ofFirst)).get(0);
+        PeerMessage toSecond = SoloNode.messagesTo(B, first.on(ofSecond)).get(0);
         first.on(toFirst);
         second.on(toSecond);
 
@@ -178,10 +181,10 @@ class PreVoteTest {
             Transition answer = node.on(new RequestPreVote(term, B, at(9, 9)));
 
             assertEquals(List.of(), answer.writes());
-            // One that asks itself leaves it to another that knows more.
+            // A pre-candidate yields to a node with a more up-to-date log.
             boolean givesWay = before instanceof PreCandidate && term >= before.term();
             assertEquals(givesWay ? new Follower(before.current(), 0, Optional.empty()) : before, node.state);
-            // One that is encouraged gets a moment's start, so that two do not split the votes; else the timer goes on.
+            // Granting a pre-vote postpones the timer, to avoid a split vote; otherwise the timer keeps running.
             boolean granted = ((RequestPreVoteReply) answer.sendNow().get(0).message()).granted();
             assertEquals(granted ? ElectionTimer.POSTPONE : ElectionTimer.KEEP, answer.timer());
         }
@@ -198,7 +201,7 @@ class PreVoteTest {
 
         later.nowNanos += LIMITS.electionTimeoutMaxNanos();
         ask(later, later.electionTimeout(), longer);
-        assertInstanceOf(PreCandidate.class, later.state, "its log is too short, and it does not go on by itself");
+        assertInstanceOf(PreCandidate.class, later.state, "its log is too short, so it stays a pre-candidate");
 
         ask(longer, longer.electionTimeout(), later);
         assertInstanceOf(Candidate.class, longer.state);
@@ -206,16 +209,16 @@ class PreVoteTest {
     }
 
     @Test
-    @DisplayName("B3 a follower grants the pre-vote of the very leader it is loyal to")
-    void grantsThePreVoteOfTheLeaderItIsLoyalTo() {
+    @DisplayName("B3 a follower grants a pre-vote to its current leader")
+    void grantsAPreVoteToItsCurrentLeader() {
         SoloNode node = following(B, 3, log(1));
 
         assertTrue(wouldGrant(node.on(new RequestPreVote(3, B, at(1, 1))), B));
     }
 
     @Test
-    @DisplayName("B6 asking anew forgets the leader and the earlier answers")
-    void askingAnewForgetsTheLeaderAndTheEarlierAnswers() {
+    @DisplayName("B6 a new pre-vote round clears the leader and the earlier replies")
+    void newPreVoteRoundClearsLeaderAndEarlierReplies() {
         SoloNode node = following(B, 3, log(1));
         node.electionTimeout();
         assertEquals(Optional.empty(), node.state.leader());
@@ -235,7 +238,7 @@ class PreVoteTest {
 
         Transition answer = node.on(new RequestPreVote(3, B, at(3, 9)));
 
-        assertEquals(List.of(new RequestPreVoteReply(7, A, 3, false)), SoloNode.saidTo(B, answer));
+        assertEquals(List.of(new RequestPreVoteReply(7, A, 3, false)), SoloNode.messagesTo(B, answer));
     }
 
     @Test
@@ -250,14 +253,14 @@ class PreVoteTest {
         SoloNode b = node(B, 1, 1);
         ask(a, a.electionTimeout(), b);
         ask(a, a.persisted(), b);
-        assertInstanceOf(Candidate.class, a.state, "nothing was asked behind the disk");
+        assertInstanceOf(Candidate.class, a.state, "no vote request was delivered");
         a.on(new PeerMessage.RequestVoteReply(2, B, true));
         assertInstanceOf(Leader.class, a.state);
     }
 
     @Test
-    @DisplayName("B12 B13 a node that hears nothing can ask as often as it likes")
-    void aNodeThatHearsNothingDisturbsNobody() {
+    @DisplayName("B12 B13 a node that receives nothing cannot disrupt the group with pre-votes")
+    void nodeThatReceivesNothingDoesNotDisruptTheGroup() {
         SoloNode deaf = node(C, 3, 1);
         SoloNode loyal = following(B, 3, log(1));
         SoloNode leading = leader(3, THREE, log(1));
@@ -266,7 +269,7 @@ class PreVoteTest {
 
         for (int i = 0; i < 1_000; i++) {
             Transition asked = deaf.electionTimeout();
-            for (PeerMessage request : SoloNode.saidTo(A, asked)) {
+            for (PeerMessage request : SoloNode.messagesTo(A, asked)) {
                 assertTrue(!wouldGrant(loyal.on(request), C) && !wouldGrant(leading.on(request), C));
             }
         }
@@ -277,12 +280,12 @@ class PreVoteTest {
     }
 
     @Test
-    void ignoresACandidateWhileItHearsFromItsLeader() {
+    void ignoresACandidateWhileItsLeaderIsAlive() {
         SoloNode node = following(B, 3, log(1));
 
         node.nowNanos += LIMITS.electionTimeoutMinNanos() - 1;
         Transition ignored = node.on(new RequestVote(9, C, at(9, 9), false));
-        assertEquals(List.of(), SoloNode.saidTo(C, ignored));
+        assertEquals(List.of(), SoloNode.messagesTo(C, ignored));
         assertEquals(3, node.state.term());
 
         node.nowNanos += 1;
@@ -303,19 +306,19 @@ class PreVoteTest {
     }
 
     @Test
-    void countsOnlyAnswersToWhatItAsksNow() {
+    void countsOnlyRepliesToTheCurrentPreVote() {
         SoloNode node = preCandidate(4, THREE, log(1));
 
         node.on(new RequestPreVoteReply(4, B, 3, true));
         node.on(new RequestPreVoteReply(4, B, 4, false));
         assertInstanceOf(PreCandidate.class, node.state);
 
-        node.on(new RequestPreVoteReply(2, B, 4, true)); // From a node that is behind in its terms.
+        node.on(new RequestPreVoteReply(2, B, 4, true)); // From a node with an earlier term.
         assertEquals(new TermAndVote(5, Optional.of(A)), node.state.current());
     }
 
     @Test
-    void aSignOfALeaderEndsAPreCandidacy() {
+    void heartbeatTurnsAPreCandidateIntoAFollower() {
         SoloNode node = preCandidate(4, THREE, log(1));
 
         Transition heard = node.on(new Heartbeat(4, C, 0, 0, false));
@@ -365,7 +368,7 @@ class PreVoteTest {
     }
 
     @Test
-    void aNodeAloneInItsGroupNeedsNobodyToGoOnLeading() {
+    void singleNodeLeaderPassesCheckQuorum() {
         SoloNode node = candidate(1, List.of(A), log());
         node.persisted(LogPosition.ZERO, node.state.current());
         node.nowNanos += 100 * LIMITS.electionTimeoutMaxNanos();

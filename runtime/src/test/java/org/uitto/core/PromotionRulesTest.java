@@ -31,19 +31,21 @@ import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
 import org.uitto.log.TermAndVote;
 
-/** When a learner becomes a voter, and a good voter is let go for it. Node a leads b and c in term 2, and d is to take c's place. */
+/**
+ * Tests when a learner is promoted and replaces a healthy voter. Node a leads b and c in term 2, and d is to replace c.
+ */
 class PromotionRulesTest {
     private final SoloNode leader =
             new SoloNode(A, THREE, configured(1), new Candidate(new TermAndVote(2, Optional.of(A)), 0, Set.of(A)));
 
     PromotionRulesTest() {
         for (NodeId peer : List.of(B, C)) {
-            leader.storages.started(peer, KnownStorages.storageOf(peer), 1);
-            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, KnownStorages.storageOf(peer)));
+            leader.storages.started(peer, FakeStorageView.storageOf(peer), 1);
+            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, FakeStorageView.storageOf(peer)));
         }
         leader.on(new RequestVoteReply(2, B, true));
-        allIsOn(B);
-        allIsOn(C);
+        replicateAllTo(B);
+        replicateAllTo(C);
     }
 
     private long last() {
@@ -51,7 +53,7 @@ class PromotionRulesTest {
     }
 
     /** The leader's own disk has all of its log, and so has that of {@code peer}. */
-    private void allIsOn(NodeId peer) {
+    private void replicateAllTo(NodeId peer) {
         leader.persisted();
         leader.on(new AppendEntriesReply(2, peer, new Matched(last())));
     }
@@ -65,16 +67,16 @@ class PromotionRulesTest {
         return leader.view.configuration();
     }
 
-    /** d has been admitted as a learner, and the entry that says so is committed and was sent to it. */
+    /** Admits d as a learner; the entry is committed and has been sent to d. */
     private void admitD() {
         beginToAdmitD();
-        allIsOn(B);
+        replicateAllTo(B);
         assertEquals(last(), leader.leader().commitIndex());
     }
 
     private void beginToAdmitD() {
         leader.change(MembershipChange.NONE.replacing(C, D, Member.at("127.0.0.1:4")));
-        allIsOn(B);
+        replicateAllTo(B);
         leader.storages.started(D, new StorageId(0xd), 1);
         leader.replicate();
         leader.on(new AppendEntriesReply(2, D, new Stored(last())));
@@ -82,37 +84,41 @@ class PromotionRulesTest {
         assertEquals(Optional.of(new StorageId(0xd)), configuration().storageOf(D));
     }
 
-    /** d says that it has a say, and is asked for its last entry; its disk hangs, so it does not answer that. */
-    private void dAnswersHeartbeats() {
+    /**
+     * Node d replies to heartbeats as an admitted node, but not to the probe for its last entry, because its disk
+     * hangs.
+     */
+    private void heartbeatReplyFromD() {
         leader.on(new HeartbeatReply(2, D, 0, false));
         leader.replicate();
         leader.heartbeatTick();
     }
 
     @Test
-    @DisplayName("E20 a learner whose disk hangs is not promoted, however long it answers, and no good voter is let go")
-    void whatWasSentPromotesNobody() {
+    @DisplayName(
+            "E20 a learner whose disk hangs is not promoted, even if it replies to heartbeats, and no healthy voter is removed")
+    void learnerWithAHangingDiskIsNotPromoted() {
         admitD();
 
         for (int tick = 0; tick < 50; tick++) {
-            dAnswersHeartbeats();
-            allIsOn(B);
-            allIsOn(C);
+            heartbeatReplyFromD();
+            replicateAllTo(B);
+            replicateAllTo(C);
             leader.nowNanos += LIMITS.resendNanos() / 2;
         }
 
         assertFalse(configuration().isJoint());
         assertEquals(Set.of(A, B, C), configuration().voters());
-        allIsOn(D);
+        replicateAllTo(D);
         assertTrue(configuration().isJoint(), "its disk works again");
     }
 
     @Test
     @DisplayName("E20 a learner that lacks something committed on its disk is not promoted")
-    void whoeverLacksWhatIsCommittedIsNotPromoted() {
+    void learnerMissingCommittedEntriesIsNotPromoted() {
         admitD();
         write();
-        allIsOn(B);
+        replicateAllTo(B);
 
         leader.on(new AppendEntriesReply(2, D, new Matched(last() - 1)));
         assertFalse(configuration().isJoint());
@@ -122,13 +128,13 @@ class PromotionRulesTest {
     }
 
     @Test
-    @DisplayName("E20 one that has started anew may have lost what it had acknowledged")
-    void anAcknowledgementFromBeforeAStartPromotesNobody() {
+    @DisplayName("E20 a restarted learner may have lost acknowledged entries")
+    void acknowledgementBeforeARestartDoesNotPromote() {
         beginToAdmitD();
         leader.on(new AppendEntriesReply(2, D, new Matched(last())));
         leader.peerRestarted(D);
 
-        allIsOn(B);
+        replicateAllTo(B);
 
         assertFalse(configuration().isJoint());
         leader.on(new AppendEntriesReply(2, D, new Matched(last())));
@@ -136,14 +142,14 @@ class PromotionRulesTest {
     }
 
     @Test
-    void aLearnerThatIsAlwaysAMomentBehindIsPromotedInTheEnd() {
+    void slightlyLaggingLearnerIsEventuallyPromoted() {
         admitD();
         leader.on(new AppendEntriesReply(2, D, new Matched(last() - 1)));
         int writes = 0;
 
         while (!configuration().isJoint() && writes++ < 100) {
             write();
-            allIsOn(B); // Committed before d has it.
+            replicateAllTo(B); // Committed before d has it.
             leader.nowNanos += 10;
             write();
             leader.on(new AppendEntriesReply(2, D, new Matched(last() - 2)));
@@ -154,15 +160,15 @@ class PromotionRulesTest {
     }
 
     @Test
-    @DisplayName("E21 a voter is not let go while the disk of one that is to stay hangs")
-    void thoseWhoStayMustHaveTheChangeOnTheirDisks() {
+    @DisplayName("E21 a voter is not removed while the disk of a remaining voter hangs")
+    void remainingVotersMustHavePersistedTheChange() {
         leader.change(MembershipChange.NONE.removing(B));
-        allIsOn(B);
+        replicateAllTo(B);
         leader.on(new HeartbeatReply(2, C, 0, false));
         leader.heartbeatTick();
 
         assertFalse(configuration().isJoint(), "c answers, and its disk has not acknowledged anything since");
-        allIsOn(C);
+        replicateAllTo(C);
         assertTrue(configuration().isJoint());
     }
 }

@@ -13,7 +13,7 @@ import static org.uitto.core.SoloNode.C;
 import static org.uitto.core.SoloNode.THREE;
 import static org.uitto.core.SoloNode.following;
 import static org.uitto.core.SoloNode.leader;
-import static org.uitto.core.SoloNode.saidTo;
+import static org.uitto.core.SoloNode.messagesTo;
 
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.log.NodeId;
 
-/** When a group may be left alone, who goes along with it, and what wakes them. */
+/** Tests when a group may quiesce, when followers accept that, and what wakes them. */
 class QuiescenceRulesTest {
     /** Leads term 4; its no-op, entry 3, is on its disk. */
     private static SoloNode leading() {
@@ -45,59 +45,59 @@ class QuiescenceRulesTest {
         node.on(new AppendEntriesReply(4, from, new Matched(3)));
     }
 
-    private static SoloNode atRest() {
+    private static SoloNode idleLeader() {
         SoloNode node = leading();
         matched(node, B);
         matched(node, C);
         return node;
     }
 
-    private static boolean isAtRest(SoloNode node) {
+    private static boolean isIdle(SoloNode node) {
         return new LeaderRules(node.view, (Leader) node.state, node.nowNanos).isAtRest();
     }
 
     @Test
-    void aLeaderIsAtRestOnceAllHaveAll() {
+    void leaderIsIdleOnceAllFollowersHaveCaughtUp() {
         SoloNode node = leading();
-        assertFalse(isAtRest(node));
+        assertFalse(isIdle(node));
         matched(node, B);
-        assertFalse(isAtRest(node), "c lacks the last entry");
+        assertFalse(isIdle(node), "c lacks the last entry");
         matched(node, C);
-        assertTrue(isAtRest(node));
+        assertTrue(isIdle(node));
 
         node.propose(batch(4, 4, 1).payloads());
-        assertFalse(isAtRest(node), "an entry is not committed");
+        assertFalse(isIdle(node), "an entry is not committed");
     }
 
     @Test
-    void aLeaderIsNotAtRestWhileOneIsSilent() {
-        SoloNode node = atRest();
+    void leaderIsNotIdleWhileAFollowerIsUnresponsive() {
+        SoloNode node = idleLeader();
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMinNanos() / 2;
         node.on(new HeartbeatReply(4, B, 0, false));
-        assertTrue(isAtRest(node));
+        assertTrue(isIdle(node));
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMinNanos() / 2;
 
-        assertFalse(isAtRest(node), "nothing was heard of c for an election timeout");
+        assertFalse(isIdle(node), "c has not replied for an election timeout");
     }
 
     @Test
-    void aLeaderIsAtRestWithoutOneThatHasBeenSilentForLong() {
+    void leaderIsIdleDespiteALongUnresponsiveFollower() {
         SoloNode node = leading();
         matched(node, B);
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMaxNanos();
-        assertFalse(isAtRest(node), "nobody has answered for the longest election timeout");
+        assertFalse(isIdle(node), "no follower has replied for the maximum election timeout");
         node.on(new HeartbeatReply(4, B, 0, false));
 
-        assertTrue(isAtRest(node));
+        assertTrue(isIdle(node));
 
         node.quiesce();
         node.wake();
-        assertFalse(isAtRest(node), "c is back, and lacks the last entry");
+        assertFalse(isIdle(node), "c is back, and lacks the last entry");
     }
 
     @Test
-    void afterALongRestADiskHasItsTimeAgain() {
-        SoloNode node = atRest();
+    void diskStallTimeoutRestartsAfterQuiescence() {
+        SoloNode node = idleLeader();
         node.quiesce();
         node.nowNanos += 100 * SoloNode.LIMITS.electionTimeoutMaxNanos();
 
@@ -112,35 +112,35 @@ class QuiescenceRulesTest {
                 .next();
         assertFalse(
                 new LeaderRules(node.view, node.leader(), node.nowNanos).hasStalledDisk(),
-                "the node was late itself, and has looked for less time");
+                "the node itself was paused, and that time does not count");
     }
 
     @Test
-    void aFollowerThatStartsAnewShowsThatItHasAll() {
-        SoloNode node = atRest();
+    void restartedFollowerIsProbedBeforeQuiescence() {
+        SoloNode node = idleLeader();
         node.peerRestarted(C);
-        assertFalse(isAtRest(node), "c may have lost what it had");
+        assertFalse(isIdle(node), "c may have lost what it had");
 
-        AppendEntries question = (AppendEntries) saidTo(C, node.replicate()).get(0);
+        AppendEntries question = (AppendEntries) messagesTo(C, node.replicate()).get(0);
         assertEquals(new AppendEntries(4, A, at(4, 3), List.of(), 3), question);
-        assertEquals(List.of(), saidTo(C, node.replicate()));
+        assertEquals(List.of(), messagesTo(C, node.replicate()));
         matched(node, C);
 
-        assertTrue(isAtRest(node));
-        assertEquals(List.of(), saidTo(C, node.replicate()));
+        assertTrue(isIdle(node));
+        assertEquals(List.of(), messagesTo(C, node.replicate()));
     }
 
     @Test
-    void aLeaderIsNotAtRestWhileAReadWaits() {
-        SoloNode node = atRest();
+    void leaderIsNotIdleWhileAReadIsPending() {
+        SoloNode node = idleLeader();
         node.readRequest(1);
 
-        assertFalse(isAtRest(node));
+        assertFalse(isIdle(node));
     }
 
     @Test
-    void onlyAnAnswerToTheLastHeartbeatLeavesALeaderAtRest() {
-        SoloNode node = atRest();
+    void onlyALateHeartbeatReplyKeepsALeaderQuiescent() {
+        SoloNode node = idleLeader();
         assertFalse(isLateAnswer(node, new HeartbeatReply(4, B, 0, false)), "it is awake");
         node.quiesce();
 
@@ -158,7 +158,7 @@ class QuiescenceRulesTest {
 
     @Test
     void aLeaderThatWakesGivesItsFollowersTimeToAnswer() {
-        SoloNode node = atRest();
+        SoloNode node = idleLeader();
         node.quiesce();
         assertTrue(node.state.isQuiescent());
         node.nowNanos += 1_000 * SoloNode.LIMITS.electionTimeoutMaxNanos();
@@ -186,7 +186,7 @@ class QuiescenceRulesTest {
     }
 
     @Test
-    void aFollowerGoesAlongIfAllIsAsItBelieves() {
+    void followerQuiescesIfItsStateMatchesTheLeaders() {
         SoloNode node = followingAll();
 
         Transition transition = node.leaderQuiescent(quiescent(4, 3));
@@ -196,35 +196,36 @@ class QuiescenceRulesTest {
     }
 
     @Test
-    void aFollowerThatSeesItOtherwiseWakesTheLeader() {
+    void followerWithADifferentStateWakesTheLeader() {
         for (Quiescent other : List.of(quiescent(4, 2), quiescent(4, 4), quiescent(3, 3), quiescent(5, 3))) {
             SoloNode node = followingAll();
-            assertInstanceOf(Hello.class, saidTo(B, node.leaderQuiescent(other)).get(0));
+            assertInstanceOf(
+                    Hello.class, messagesTo(B, node.leaderQuiescent(other)).get(0));
             assertFalse(node.state.isQuiescent());
         }
         SoloNode uncommitted = following(B, 4, log(1, 3, 4));
         assertInstanceOf(
                 Hello.class,
-                saidTo(B, uncommitted.leaderQuiescent(quiescent(4, 3))).get(0));
+                messagesTo(B, uncommitted.leaderQuiescent(quiescent(4, 3))).get(0));
         SoloNode leaderless = SoloNode.follower(4, log(1, 3, 4));
         assertInstanceOf(
                 Hello.class,
-                saidTo(B, leaderless.leaderQuiescent(quiescent(4, 3))).get(0));
+                messagesTo(B, leaderless.leaderQuiescent(quiescent(4, 3))).get(0));
     }
 
     @Test
-    void aQuiescentFollowerIsLoyalHoweverLongItLasts() {
+    void quiescentFollowerRejectsPreVotesIndefinitely() {
         SoloNode node = followingAll();
         node.leaderQuiescent(quiescent(4, 3));
         node.nowNanos += 1_000 * SoloNode.LIMITS.electionTimeoutMaxNanos();
 
         Transition asked = node.on(new RequestPreVote(4, C, at(4, 3)));
 
-        assertFalse(((RequestPreVoteReply) saidTo(C, asked).get(0)).granted());
+        assertFalse(((RequestPreVoteReply) messagesTo(C, asked).get(0)).granted());
     }
 
     @Test
-    void aFollowerThatIsWokenStandsSoonAndIsLoyalNoMore() {
+    void wokenFollowerHastensItsElectionAndGrantsPreVotes() {
         SoloNode node = followingAll();
         node.leaderQuiescent(quiescent(4, 3));
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMinNanos();
@@ -234,7 +235,7 @@ class QuiescenceRulesTest {
         assertEquals(ElectionTimer.HASTEN, woken.timer());
         assertFalse(node.state.isQuiescent());
         Transition asked = node.on(new RequestPreVote(4, C, at(4, 3)));
-        assertTrue(((RequestPreVoteReply) saidTo(C, asked).get(0)).granted());
+        assertTrue(((RequestPreVoteReply) messagesTo(C, asked).get(0)).granted());
     }
 
     @Test

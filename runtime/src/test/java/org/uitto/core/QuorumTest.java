@@ -49,7 +49,7 @@ class QuorumTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
     @DisplayName("C12 what a quorum has reached is the largest value that more than half have")
-    void whatAQuorumHasReachedIsTheLargestThatMoreThanHalfHave(int size) {
+    void quorumValueIsTheLargestReachedByAMajority(int size) {
         SplittableRandom random = new SplittableRandom(size);
         Configuration configuration = Configuration.of(nodes(size));
         for (int round = 0; round < 2_000; round++) {
@@ -82,25 +82,27 @@ class QuorumTest {
         assertEquals(true, majority * 2 > size);
     }
 
-    /** A configuration of up to seven nodes: joint or not, with learners, whatever comes. */
-    private static Configuration drawn(SplittableRandom random) {
+    /** Returns a random configuration of up to seven nodes, possibly joint and with learners. */
+    private static Configuration randomConfiguration(SplittableRandom random) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         SortedSet<NodeId> voters = new TreeSet<>();
         SortedSet<NodeId> outgoing = new TreeSet<>();
         boolean joint = random.nextBoolean();
         for (NodeId node : nodes(7)) {
-            int lot = random.nextInt(4);
-            if (lot != 0) {
+            int choice = random.nextInt(4);
+            if (choice != 0) {
                 members.put(node, Member.UNKNOWN);
             }
-            if (lot == 1 || lot == 2) {
+            if (choice == 1 || choice == 2) {
                 voters.add(node);
             }
-            if (joint && (lot == 2 || lot == 3)) {
+            if (joint && (choice == 2 || choice == 3)) {
                 outgoing.add(node);
             }
         }
-        return voters.isEmpty() ? drawn(random) : new Configuration(voters, outgoing, new TreeSet<>(), members);
+        return voters.isEmpty()
+                ? randomConfiguration(random)
+                : new Configuration(voters, outgoing, new TreeSet<>(), members);
     }
 
     private static boolean decideNaively(Configuration configuration, Predicate<NodeId> agrees) {
@@ -118,7 +120,7 @@ class QuorumTest {
     void bothMajoritiesOfAJointConfigurationDecideAndLearnersNever() {
         SplittableRandom random = new SplittableRandom(10);
         for (int round = 0; round < 20_000; round++) {
-            Configuration configuration = drawn(random);
+            Configuration configuration = randomConfiguration(random);
             Map<NodeId, Long> reached = new HashMap<>();
             Set<NodeId> chosen = new TreeSet<>();
             for (NodeId node : nodes(7)) {
@@ -145,17 +147,17 @@ class QuorumTest {
     void aQuorumOfEachStepSharesANodeWithEveryQuorumOfTheNext() {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 200; round++) {
-            Configuration before = drawn(random);
+            Configuration before = randomConfiguration(random);
             before = before.isJoint() ? before.afterJoint() : before;
-            Configuration after = drawn(random);
+            Configuration after = randomConfiguration(random);
             Configuration joint = before.withLearners(after.members()).jointWith(after.voters());
 
-            assertSharing(before, joint);
-            assertSharing(joint, joint.afterJoint());
+            assertQuorumsIntersect(before, joint);
+            assertQuorumsIntersect(joint, joint.afterJoint());
         }
     }
 
-    private static void assertSharing(Configuration first, Configuration second) {
+    private static void assertQuorumsIntersect(Configuration first, Configuration second) {
         List<NodeId> all = List.copyOf(nodes(7));
         for (int subset = 0; subset < 1 << all.size(); subset++) {
             Set<NodeId> chosen = new TreeSet<>();

@@ -41,7 +41,7 @@ class ReadRoundsTest {
         return node;
     }
 
-    private static List<Long> answered(SoloNode node, NodeId peer, long round) {
+    private static List<Long> acknowledgeRound(SoloNode node, NodeId peer, long round) {
         return node.on(new HeartbeatReply(4, peer, round, true)).readsReady();
     }
 
@@ -51,50 +51,50 @@ class ReadRoundsTest {
 
         Transition asked = node.readRequest(1);
         assertEquals(List.of(), asked.readsReady());
-        assertEquals(List.of(new Heartbeat(4, A, 2, 1, true)), SoloNode.saidTo(E, asked));
+        assertEquals(List.of(new Heartbeat(4, A, 2, 1, true)), SoloNode.messagesTo(E, asked));
 
-        assertEquals(List.of(), answered(node, B, 1), "F7 two of five are no quorum");
-        assertEquals(List.of(), answered(node, B, 1), "nor is one that answers twice");
-        assertEquals(List.of(1L), answered(node, C, 1));
-        assertEquals(List.of(), answered(node, D, 1));
+        assertEquals(List.of(), acknowledgeRound(node, B, 1), "F7 two of five are no quorum");
+        assertEquals(List.of(), acknowledgeRound(node, B, 1), "nor is one that answers twice");
+        assertEquals(List.of(1L), acknowledgeRound(node, C, 1));
+        assertEquals(List.of(), acknowledgeRound(node, D, 1));
     }
 
     @Test
-    @DisplayName("F4 F5 a read by lease needs no round for a while after one was sent that a quorum has answered")
-    void aReadByLeaseNeedsNoRoundForAWhile() {
+    @DisplayName("F4 F5 a lease read needs no round for a while after a quorum has acknowledged one")
+    void leaseReadNeedsNoRoundWhileTheLeaseIsValid() {
         SoloNode node = serving(FIVE);
-        assertEquals(List.of(), node.leaseReadRequest(1).readsReady(), "nobody has answered yet");
-        node.nowNanos += 20; // From when it was sent, not from when it was answered.
-        answered(node, B, 1);
-        assertEquals(List.of(1L), answered(node, C, 1));
+        assertEquals(List.of(), node.leaseReadRequest(1).readsReady(), "no follower has replied yet");
+        node.nowNanos += 20; // The lease starts when the round is sent, not when it is acknowledged.
+        acknowledgeRound(node, B, 1);
+        assertEquals(List.of(1L), acknowledgeRound(node, C, 1));
 
         node.nowNanos += 69;
         Transition held = node.leaseReadRequest(2);
         assertEquals(List.of(2L), held.readsReady());
         assertEquals(List.of(), held.sendNow());
-        assertEquals(List.of(), node.readRequest(3).readsReady(), "one that does not trust clocks waits for a round");
+        assertEquals(List.of(), node.readRequest(3).readsReady(), "a read without a lease waits for a round");
         node.nowNanos += 1;
-        assertEquals(List.of(), node.leaseReadRequest(4).readsReady(), "the lease is over");
+        assertEquals(List.of(), node.leaseReadRequest(4).readsReady(), "the lease has expired");
 
-        answered(node, D, 2);
-        assertEquals(List.of(3L), answered(node, E, 2));
-        answered(node, D, 3);
-        assertEquals(List.of(4L), answered(node, E, 3), "its own round");
+        acknowledgeRound(node, D, 2);
+        assertEquals(List.of(3L), acknowledgeRound(node, E, 2));
+        acknowledgeRound(node, D, 3);
+        assertEquals(List.of(4L), acknowledgeRound(node, E, 3), "its own round");
         assertEquals(List.of(5L), node.leaseReadRequest(5).readsReady());
     }
 
     @Test
-    @DisplayName("F4 once it has begun to hand over there is no lease in that term, whatever comes of it")
-    void handingOverEndsLeases() {
+    @DisplayName("F4 once a leadership transfer has started there is no lease in that term, whatever its outcome")
+    void leadershipTransferDisablesLeaseReads() {
         SoloNode node = serving(THREE);
         node.leaseReadRequest(1);
-        assertEquals(List.of(1L), answered(node, B, 1));
+        assertEquals(List.of(1L), acknowledgeRound(node, B, 1));
         assertEquals(List.of(2L), node.leaseReadRequest(2).readsReady());
 
         node.transferTo(B);
 
         assertEquals(List.of(), node.leaseReadRequest(3).readsReady());
-        assertEquals(List.of(3L), answered(node, B, 2));
+        assertEquals(List.of(3L), acknowledgeRound(node, B, 2));
         assertEquals(List.of(), node.leaseReadRequest(4).readsReady());
     }
 
@@ -105,8 +105,8 @@ class ReadRoundsTest {
         node.persisted();
         node.readRequest(1);
 
-        assertEquals(List.of(), answered(node, B, 1));
-        assertEquals(List.of(), answered(node, C, 1));
+        assertEquals(List.of(), acknowledgeRound(node, B, 1));
+        assertEquals(List.of(), acknowledgeRound(node, C, 1));
 
         Transition committed = node.on(new AppendEntriesReply(4, B, new Matched(2)));
         assertEquals(2, committed.next().commitIndex());
@@ -121,7 +121,7 @@ class ReadRoundsTest {
         node.on(new AppendEntriesReply(4, C, new Matched(3)));
         node.readRequest(1);
 
-        assertEquals(List.of(), answered(node, B, 1));
+        assertEquals(List.of(), acknowledgeRound(node, B, 1));
     }
 
     @Test
@@ -134,9 +134,9 @@ class ReadRoundsTest {
         Transition first = node.on(new HeartbeatReply(4, B, 1, true));
 
         assertEquals(List.of(1L), first.readsReady());
-        assertEquals(List.of(new Heartbeat(4, A, 2, 2, true)), SoloNode.saidTo(C, first));
-        assertEquals(List.of(), answered(node, C, 1));
-        assertEquals(List.of(2L), answered(node, C, 2));
+        assertEquals(List.of(new Heartbeat(4, A, 2, 2, true)), SoloNode.messagesTo(C, first));
+        assertEquals(List.of(), acknowledgeRound(node, C, 1));
+        assertEquals(List.of(2L), acknowledgeRound(node, C, 2));
     }
 
     @Test
@@ -147,8 +147,8 @@ class ReadRoundsTest {
             node.readRequest(ticket);
         }
 
-        answered(node, B, 1);
-        assertEquals(List.of(2L, 3L, 4L, 5L), answered(node, B, 2));
+        acknowledgeRound(node, B, 1);
+        assertEquals(List.of(2L, 3L, 4L, 5L), acknowledgeRound(node, B, 2));
         assertEquals(2, node.reads().started());
         assertEquals(List.of(), node.reads().waiting());
     }
@@ -160,17 +160,17 @@ class ReadRoundsTest {
 
         Transition tick = node.heartbeatTick();
 
-        assertEquals(List.of(new Heartbeat(4, A, 2, 1, false)), SoloNode.saidTo(B, tick));
-        assertEquals(List.of(1L), answered(node, B, 1));
+        assertEquals(List.of(new Heartbeat(4, A, 2, 1, false)), SoloNode.messagesTo(B, tick));
+        assertEquals(List.of(1L), acknowledgeRound(node, B, 1));
     }
 
     @Test
-    @DisplayName("F8 whoever is no voter confirms nothing, nor does an earlier term")
-    void whoeverIsNoVoterConfirmsNothing() {
+    @DisplayName("F8 replies of non-voters and of earlier terms confirm no read")
+    void nonVotersDoNotConfirmReads() {
         SoloNode node = serving(THREE);
         node.readRequest(1);
 
-        assertEquals(List.of(), answered(node, new NodeId("stranger"), 1));
+        assertEquals(List.of(), acknowledgeRound(node, new NodeId("stranger"), 1));
         assertEquals(List.of(), node.on(new HeartbeatReply(3, B, 1, true)).readsReady());
         assertEquals(
                 List.of(),
@@ -179,12 +179,12 @@ class ReadRoundsTest {
     }
 
     @Test
-    void anEndedLeadershipMakesNoReadReady() {
+    void deposedLeaderConfirmsNoRead() {
         SoloNode node = serving(THREE);
         node.readRequest(1);
 
         assertEquals(List.of(), node.on(new HeartbeatReply(5, B, 1, true)).readsReady());
-        assertEquals(List.of(), answered(node, C, 1));
+        assertEquals(List.of(), acknowledgeRound(node, C, 1));
     }
 
     @Test
@@ -199,7 +199,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    @DisplayName("F11 every read is ready in the end, in its order, and never by answers to heartbeats sent before it")
+    @DisplayName("F11 every read eventually becomes ready, in order, and never through heartbeats sent before it")
     void everyReadIsReadyAndNeverTooEarly() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
@@ -215,7 +215,7 @@ class ReadRoundsTest {
                     ready.addAll(node.readRequest(reads).readsReady());
                 } else {
                     long round = random.nextLong(startedBefore + 1);
-                    ready.addAll(answered(node, FIVE.get(1 + random.nextInt(4)), round));
+                    ready.addAll(acknowledgeRound(node, FIVE.get(1 + random.nextInt(4)), round));
                 }
                 long confirmed = node.reads().confirmed();
                 assertTrue(confirmed <= node.reads().started());
@@ -224,8 +224,8 @@ class ReadRoundsTest {
                 }
             }
             while (!node.reads().waiting().isEmpty()) {
-                ready.addAll(answered(node, B, node.reads().started()));
-                ready.addAll(answered(node, C, node.reads().started()));
+                ready.addAll(acknowledgeRound(node, B, node.reads().started()));
+                ready.addAll(acknowledgeRound(node, C, node.reads().started()));
             }
             List<Long> all = new ArrayList<>();
             for (long ticket = 1; ticket <= reads; ticket++) {
@@ -245,17 +245,17 @@ class ReadRoundsTest {
         node.assume(D, Progress.probing(3, node.nowNanos));
         node.assume(E, Progress.probing(3, node.nowNanos));
         node.readRequest(1);
-        assertEquals(List.of(), answered(node, D, 1));
-        assertEquals(List.of(), answered(node, E, 1));
-        assertEquals(List.of(1L), answered(node, B, 1));
+        assertEquals(List.of(), acknowledgeRound(node, D, 1));
+        assertEquals(List.of(), acknowledgeRound(node, E, 1));
+        assertEquals(List.of(1L), acknowledgeRound(node, B, 1));
 
         node.assumeConfiguration(learning.jointWith(Set.of(A, D, E)));
         node.readRequest(2);
-        assertEquals(List.of(), answered(node, B, 2), "the old majority alone");
-        assertEquals(List.of(2L), answered(node, D, 2));
+        assertEquals(List.of(), acknowledgeRound(node, B, 2), "the old majority alone");
+        assertEquals(List.of(2L), acknowledgeRound(node, D, 2));
         node.readRequest(3);
-        assertEquals(List.of(), answered(node, D, 3));
-        assertEquals(List.of(), answered(node, E, 3), "the new majority alone");
-        assertEquals(List.of(3L), answered(node, C, 3));
+        assertEquals(List.of(), acknowledgeRound(node, D, 3));
+        assertEquals(List.of(), acknowledgeRound(node, E, 3), "the new majority alone");
+        assertEquals(List.of(3L), acknowledgeRound(node, C, 3));
     }
 }

@@ -20,7 +20,7 @@ import org.uitto.core.PeerMessage.Matched;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
 
-/** What Raft's rules take for one batch, whatever is in it: nanoseconds a batch. */
+/** Measures the cost of the Raft rules in nanoseconds per batch, independent of its contents. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

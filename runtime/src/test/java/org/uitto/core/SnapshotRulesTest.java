@@ -8,7 +8,7 @@ import static org.uitto.core.SoloNode.A;
 import static org.uitto.core.SoloNode.B;
 import static org.uitto.core.SoloNode.C;
 import static org.uitto.core.SoloNode.THREE;
-import static org.uitto.core.SoloNode.saidTo;
+import static org.uitto.core.SoloNode.messagesTo;
 
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
 
-/** When a log is compacted, and how a follower comes to have what its leader has compacted (paper §7, Figure 13). */
+/** Tests log compaction and snapshot installation (paper §7, Figure 13). */
 class SnapshotRulesTest {
     private static StoredSnapshot at(long term, long index) {
         return new StoredSnapshot(
@@ -70,13 +70,13 @@ class SnapshotRulesTest {
         Transition transition = node.on(offer(3, at(2, 9)));
 
         assertEquals(Optional.of(new SnapshotNeeded(at(2, 9).info(), B)), transition.consequence(SnapshotNeeded.class));
-        assertEquals(List.of(), saidTo(B, transition));
+        assertEquals(List.of(), messagesTo(B, transition));
         assertEquals(2, node.state.commitIndex());
     }
 
     /** Scenario D1. */
     @Test
-    void replacesALogThatHasAnotherEntryThere() {
+    void snapshotReplacesAConflictingLog() {
         SoloNode node = following(log(1, 1, 1, 1), 3, 1);
 
         Transition transition = node.snapshotFetched(at(2, 3));
@@ -86,12 +86,12 @@ class SnapshotRulesTest {
         assertEquals(new LogPosition(2, 3), node.log.base());
         assertEquals(3, node.state.commitIndex());
         assertEquals(List.of(), transition.sendNow());
-        assertEquals(List.of(matched(3, 3)), saidTo(B, transition));
+        assertEquals(List.of(matched(3, 3)), messagesTo(B, transition));
     }
 
     /** Paper Figure 13, rule 6. */
     @Test
-    void keepsWhatFollowsASnapshotThatItsLogContains() {
+    void keepsEntriesAfterAMatchingSnapshot() {
         SoloNode node = following(log(1, 1, 2, 2, 2), 3, 1);
 
         node.snapshotFetched(at(2, 3));
@@ -108,7 +108,7 @@ class SnapshotRulesTest {
         Transition transition = node.on(offer(3, at(2, 3)));
 
         assertEquals(Optional.empty(), transition.consequence(SnapshotNeeded.class));
-        assertEquals(List.of(matched(3, 3)), saidTo(B, transition));
+        assertEquals(List.of(matched(3, 3)), messagesTo(B, transition));
         assertEquals(3, node.state.commitIndex(), "what a snapshot holds is committed");
     }
 
@@ -153,7 +153,7 @@ class SnapshotRulesTest {
         }
     }
 
-    /** Scenario D19: what was fetched before it stood for election is not lost. */
+    /** Scenario D19: a snapshot requested before the election started is not lost. */
     @Test
     void aCandidateThatGetsItsSnapshotFollowsAgain() {
         SoloNode node = SoloNode.candidate(3, THREE, log(1));
@@ -172,7 +172,8 @@ class SnapshotRulesTest {
         Transition transition = node.on(offer(2, at(1, 9)));
 
         assertEquals(Optional.empty(), transition.consequence(SnapshotNeeded.class));
-        AppendEntriesReply reply = (AppendEntriesReply) saidTo(B, transition).get(0);
+        AppendEntriesReply reply =
+                (AppendEntriesReply) messagesTo(B, transition).get(0);
         assertEquals(3, reply.term());
         assertInstanceOf(Conflict.class, reply.outcome());
     }
@@ -189,7 +190,7 @@ class SnapshotRulesTest {
 
     /** Scenario D17. */
     @Test
-    void appendsNothingBlindlyBeforeItsBase() {
+    void skipsRequestEntriesBeforeTheLogBase() {
         SoloNode node = following(log(1, 1, 1, 1), 3, 3);
         node.log.apply(upTo(1, 3));
         AppendEntries fromTheBeginning = new AppendEntries(
@@ -199,18 +200,18 @@ class SnapshotRulesTest {
 
         assertEquals(new LogPosition(3, 5), node.log.last());
         assertEquals(new LogPosition(1, 3), node.log.base());
-        assertEquals(List.of(matched(3, 5)), saidTo(B, transition));
+        assertEquals(List.of(matched(3, 5)), messagesTo(B, transition));
     }
 
     @Test
-    void acceptsWhatItHasCompactedAsKnown() {
+    void treatsCompactedEntriesAsMatching() {
         SoloNode node = following(log(1, 1, 1, 1), 3, 3);
         node.log.apply(upTo(1, 3));
 
         Transition transition = node.on(new AppendEntries(3, B, new LogPosition(1, 1), List.of(entry(1, 2)), 3));
 
         assertEquals(List.of(), transition.writes());
-        assertEquals(List.of(matched(3, 3)), saidTo(B, transition));
+        assertEquals(List.of(matched(3, 3)), messagesTo(B, transition));
     }
 
     /** Scenario D9. */
@@ -224,12 +225,12 @@ class SnapshotRulesTest {
         Transition first = node.replicate();
         Transition again = node.replicate();
 
-        assertEquals(List.of(new InstallSnapshot(3, A, at(2, 4).info())), saidTo(B, first));
-        assertEquals(List.of(), saidTo(B, again), "one at a time");
+        assertEquals(List.of(new InstallSnapshot(3, A, at(2, 4).info())), messagesTo(B, first));
+        assertEquals(List.of(), messagesTo(B, again), "one at a time");
     }
 
     @Test
-    void offersItAgainWhenNobodyAnswers() {
+    void retriesAnUnansweredSnapshotOffer() {
         SoloNode node = SoloNode.leader(3, THREE, log(1, 1, 2, 2));
         node.log.apply(upTo(2, 4));
         node.assume(B, Progress.probing(2, node.nowNanos));
@@ -238,11 +239,11 @@ class SnapshotRulesTest {
         node.nowNanos += SoloNode.LIMITS.resendNanos();
         node.heartbeatTick();
 
-        assertTrue(saidTo(B, node.replicate()).contains(new InstallSnapshot(3, A, at(2, 4).info())));
+        assertTrue(messagesTo(B, node.replicate()).contains(new InstallSnapshot(3, A, at(2, 4).info())));
     }
 
     @Test
-    void goesOnBehindTheSnapshotOnceItIsThere() {
+    void resumesReplicationAfterTheSnapshotIsInstalled() {
         SoloNode node = SoloNode.leader(3, THREE, log(1, 1, 2, 2));
         node.log.apply(upTo(2, 4));
         node.assume(B, Progress.probing(2, node.nowNanos));
@@ -251,12 +252,12 @@ class SnapshotRulesTest {
         node.on(new AppendEntriesReply(3, B, new Matched(4)));
         Transition transition = node.replicate();
 
-        AppendEntries request = (AppendEntries) saidTo(B, transition).get(0);
+        AppendEntries request = (AppendEntries) messagesTo(B, transition).get(0);
         assertEquals(new LogPosition(2, 4), request.prev());
     }
 
     @Test
-    void compactsButKeepsTheBytesThatItIsToldTo() {
+    void compactionRetainsTheConfiguredBytes() {
         long entryBytes = log(1).lengthBytes();
         ProtocolLimits limits = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 2 * entryBytes, 0);
         SoloNode node = new SoloNode(
@@ -282,7 +283,7 @@ class SnapshotRulesTest {
 
     /** Scenario D12. */
     @Test
-    void anOlderSnapshotTakesNothingBack() {
+    void ignoresAnOlderSnapshot() {
         SoloNode node = following(log(1, 1, 1, 1), 3, 4);
         node.snapshotSaved(at(1, 3));
 
@@ -291,7 +292,7 @@ class SnapshotRulesTest {
     }
 
     @Test
-    void aStateThatWentWrongIsReplacedByASnapshotOfWhatTheLogHas() {
+    void divergedStateIsReplacedWithoutLosingLogEntries() {
         SoloNode node = following(log(1, 1, 2, 2, 2), 3, 5);
 
         Transition transition = node.stateFetched(at(2, 3));
@@ -310,7 +311,7 @@ class SnapshotRulesTest {
     }
 
     @Test
-    void aStateThatIsAheadComesLikeOneOfTheLeader() {
+    void fetchedStateAheadOfTheLogIsInstalledAsASnapshot() {
         SoloNode node = following(log(1, 1), 3, 2);
 
         assertEquals(

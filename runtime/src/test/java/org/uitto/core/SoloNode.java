@@ -28,7 +28,7 @@ import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
 
-/** One node of a group by itself: its log and its role under the rules alone, and a clock that only the test moves. */
+/** Runs the Raft rules of one node in isolation, with its log, its role and a manual clock. */
 final class SoloNode {
     static final NodeId A = new NodeId("a");
     static final NodeId B = new NodeId("b");
@@ -42,7 +42,7 @@ final class SoloNode {
     final NodeId self;
     final LogWindow log;
     final NodeView view;
-    final KnownStorages storages;
+    final FakeStorageView storages;
     RoleState state;
     long nowNanos = 1_000_000;
 
@@ -53,17 +53,17 @@ final class SoloNode {
     SoloNode(NodeId self, List<NodeId> voters, LogWindow log, RoleState state, ProtocolLimits limits) {
         this.self = self;
         this.log = log;
-        this.storages = new KnownStorages(self);
+        this.storages = new FakeStorageView(self);
         this.view = new NodeView(self, Configuration.of(voters), log, storages, limits, Long.MIN_VALUE / 2);
         this.state = state;
     }
 
-    /** Node a of three, as a follower of nobody that has voted for nobody. */
+    /** Node a of three, as a follower without a leader or a vote. */
     static SoloNode follower(long term, LogWindow log) {
         return new SoloNode(A, THREE, log, new Follower(new TermAndVote(term, Optional.empty()), 0, Optional.empty()));
     }
 
-    /** Node a of three, as a follower that has just heard of {@code leader}. */
+    /** Node a of three, as a follower that has just received a message from {@code leader}. */
     static SoloNode following(NodeId leader, long term, LogWindow log) {
         SoloNode node = follower(term, log);
         node.state = new Follower(node.state.current(), 0, Optional.of(new LeaderContact(leader, node.nowNanos)));
@@ -82,7 +82,7 @@ final class SoloNode {
                 A, voters, log, new Candidate(new TermAndVote(term, Optional.of(A)), 0, java.util.Set.of(A)));
     }
 
-    /** Node a of {@code voters}, elected in {@code term}, its no-op appended behind {@code log} and not yet durable. */
+    /** Node a of {@code voters}, elected in {@code term}; its no-op is appended to {@code log} and not yet durable. */
     static SoloNode leader(long term, List<NodeId> voters, LogWindow log) {
         return leader(term, voters, log, LIMITS);
     }
@@ -160,7 +160,7 @@ final class SoloNode {
         return lead(rules -> rules.onTransfer(Optional.of(target)));
     }
 
-    Transition transferToAnybody() {
+    Transition transferToAnyVoter() {
         return lead(rules -> rules.onTransfer(Optional.empty()));
     }
 
@@ -168,12 +168,12 @@ final class SoloNode {
         return lead(LeaderRules::onProposalsHeld);
     }
 
-    /** What it is after an election timeout. */
-    RoleState electionTimeoutTo() {
+    /** Fires the election timeout and returns the next state. */
+    RoleState stateAfterElectionTimeout() {
         return electionTimeout().next();
     }
 
-    /** As if the leader had gone over to {@code configuration}, which is not committed. */
+    /** Appends {@code configuration} without committing it. */
     void assumeConfiguration(org.uitto.log.Configuration configuration) {
         log.apply(new EntriesAppended(
                 log.last(),
@@ -197,8 +197,8 @@ final class SoloNode {
         return lead(rules -> rules.onPeerRestarted(peer, false));
     }
 
-    /** {@code peer} has started on another storage, and says so. */
-    Transition peerBegunAnew(NodeId peer, StorageId storage) {
+    /** Reports that {@code peer} has restarted on another storage. */
+    Transition peerRestartedOn(NodeId peer, StorageId storage) {
         storages.started(peer, storage, 1);
         return lead(rules -> rules.onPeerRestarted(peer, true));
     }
@@ -211,7 +211,7 @@ final class SoloNode {
         return java.util.Objects.requireNonNull(leader().progress().get(peer));
     }
 
-    /** As if {@code peer}'s progress were this. */
+    /** Sets the progress of {@code peer}. */
     void assume(NodeId peer, Progress progress) {
         Map<NodeId, Progress> all = new TreeMap<>(leader().progress());
         all.put(peer, progress);
@@ -246,8 +246,8 @@ final class SoloNode {
         return transition;
     }
 
-    /** What a decision says to {@code peer}, at once or later. */
-    static List<PeerMessage> saidTo(NodeId peer, Transition transition) {
+    /** Returns the messages that a transition sends to {@code peer}, immediately or once durable. */
+    static List<PeerMessage> messagesTo(NodeId peer, Transition transition) {
         List<Outbound> all = new ArrayList<>(transition.sendNow());
         all.addAll(transition.sendOnceDurable());
         return all.stream()

@@ -10,7 +10,7 @@ import static org.uitto.core.SoloNode.C;
 import static org.uitto.core.SoloNode.D;
 import static org.uitto.core.SoloNode.THREE;
 import static org.uitto.core.SoloNode.leader;
-import static org.uitto.core.SoloNode.saidTo;
+import static org.uitto.core.SoloNode.messagesTo;
 
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 
-/** How leadership is handed over, and how it is not (thesis §3.10, and §4.2.3 for the loyalty that it overrides). */
+/** Tests leadership transfer (thesis §3.10, and §4.2.3 for the leader stickiness that it overrides). */
 class TransferRulesTest {
     private static final TimeoutNow NOW = new TimeoutNow(4, A);
 
@@ -59,40 +59,40 @@ class TransferRulesTest {
     }
 
     @Test
-    void theTargetIsToldOnceNothingComesAndItHasAll() {
+    void sendsTimeoutNowOnceTheTargetHasCaughtUp() {
         SoloNode node = leading();
         node.on(matched(B, 2));
         node.on(matched(C, 3));
         assertEquals(3, node.state.commitIndex());
 
-        assertEquals(List.of(), saidTo(B, transfer(node, B)));
-        assertEquals(List.of(), saidTo(B, held(node)));
-        assertEquals(List.of(NOW), saidTo(B, node.on(matched(B, 3))));
+        assertEquals(List.of(), messagesTo(B, transfer(node, B)));
+        assertEquals(List.of(), messagesTo(B, held(node)));
+        assertEquals(List.of(NOW), messagesTo(B, node.on(matched(B, 3))));
         assertInstanceOf(Leader.class, node.state);
     }
 
     @Test
-    void isNotToldBeforeWhoeverProposesHasStopped() {
+    void delaysTimeoutNowUntilProposalsAreHeld() {
         SoloNode node = leading();
         node.on(matched(B, 3));
 
-        assertEquals(List.of(), saidTo(B, transfer(node, B)));
-        assertEquals(List.of(), saidTo(B, node.on(matched(C, 3))));
-        assertEquals(List.of(NOW), saidTo(B, held(node)));
+        assertEquals(List.of(), messagesTo(B, transfer(node, B)));
+        assertEquals(List.of(), messagesTo(B, node.on(matched(C, 3))));
+        assertEquals(List.of(NOW), messagesTo(B, held(node)));
     }
 
     @Test
-    void isNotToldBeforeAllIsCommitted() {
+    void delaysTimeoutNowUntilAllEntriesAreCommitted() {
         SoloNode node = leader(4, THREE, log(1, 2)); // Its own no-op is not durable yet.
         transfer(node, B);
         held(node);
 
-        assertEquals(List.of(), saidTo(B, node.on(matched(B, 3))));
-        assertEquals(List.of(NOW), saidTo(B, node.persisted()));
+        assertEquals(List.of(), messagesTo(B, node.on(matched(B, 3))));
+        assertEquals(List.of(NOW), messagesTo(B, node.persisted()));
     }
 
     @Test
-    void isToldAgainAndThenGivenUp() {
+    void resendsTimeoutNowUntilTheTransferTimesOut() {
         SoloNode node = leading();
         node.on(matched(B, 3));
         transfer(node, B);
@@ -100,9 +100,9 @@ class TransferRulesTest {
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMaxNanos() - 1;
         node.on(new HeartbeatReply(4, B, 0, false));
 
-        assertTrue(saidTo(B, node.heartbeatTick()).contains(NOW));
+        assertTrue(messagesTo(B, node.heartbeatTick()).contains(NOW));
         node.nowNanos++;
-        assertTrue(saidTo(B, node.heartbeatTick()).stream().allMatch(Heartbeat.class::isInstance));
+        assertTrue(messagesTo(B, node.heartbeatTick()).stream().allMatch(Heartbeat.class::isInstance));
         assertEquals(Optional.empty(), node.leader().transfer());
     }
 
@@ -112,15 +112,15 @@ class TransferRulesTest {
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMinNanos();
         node.on(matched(B, 1));
 
-        for (NodeId nobody : List.of(A, C, D)) {
-            transfer(node, nobody);
+        for (NodeId ineligible : List.of(A, C, D)) {
+            transfer(node, ineligible);
             assertEquals(Optional.empty(), node.leader().transfer());
         }
         assertEquals(Optional.of(B), rules(node).bestSuccessor());
     }
 
     @Test
-    void theLikeliestSuccessorHasTheMost() {
+    void bestSuccessorHasTheHighestMatchIndex() {
         SoloNode node = leading();
         node.on(matched(B, 1));
         node.on(matched(C, 2));
@@ -129,7 +129,7 @@ class TransferRulesTest {
     }
 
     @Test
-    void aFollowerStandsAtOnceForItsLeaderOnly() {
+    void followerAcceptsTimeoutNowOnlyFromItsLeader() {
         SoloNode follower = SoloNode.following(B, 4, log(1, 2));
 
         follower.on(new TimeoutNow(4, C));
@@ -138,19 +138,19 @@ class TransferRulesTest {
         Transition transition = follower.on(new TimeoutNow(4, B));
 
         assertInstanceOf(Candidate.class, follower.state);
-        assertEquals(List.of(new RequestVote(5, A, follower.log.last(), true)), saidTo(C, transition));
+        assertEquals(List.of(new RequestVote(5, A, follower.log.last(), true)), messagesTo(C, transition));
         assertEquals(List.of(), transition.sendNow(), "its own vote comes first");
     }
 
     @Test
-    void whoIsLoyalToALeaderVotesForTheOneThatItHandsOverTo() {
+    void transferVoteOverridesLeaderStickiness() {
         SoloNode follower = SoloNode.following(B, 4, log(1, 2));
 
         follower.on(new RequestVote(5, C, follower.log.last(), false));
         assertEquals(4, follower.state.term());
         Transition transition = follower.on(new RequestVote(5, C, follower.log.last(), true));
 
-        assertEquals(List.of(new RequestVoteReply(5, A, true)), saidTo(C, transition));
+        assertEquals(List.of(new RequestVoteReply(5, A, true)), messagesTo(C, transition));
     }
 
     @Test
@@ -160,12 +160,12 @@ class TransferRulesTest {
         Transition transition = node.on(new RequestVote(5, B, node.log.last(), true));
 
         assertInstanceOf(Follower.class, node.state);
-        assertEquals(List.of(new RequestVoteReply(5, A, true)), saidTo(B, transition));
+        assertEquals(List.of(new RequestVoteReply(5, A, true)), messagesTo(B, transition));
     }
 
     @Test
-    @DisplayName("B5 whoever takes over asks for no pre-votes, and nothing of its old leader takes it back")
-    void nothingOfTheOldLeaderTakesASuccessorBack() {
+    @DisplayName("B5 the transfer target skips pre-vote, and messages of the old leader do not stop it")
+    void successorIgnoresMessagesOfTheOldLeader() {
         SoloNode successor = SoloNode.following(B, 4, log(1, 2));
 
         Transition standing = successor.on(new TimeoutNow(4, B));
@@ -173,29 +173,29 @@ class TransferRulesTest {
         successor.on(new AppendEntries(4, B, successor.log.last(), List.of(), 2));
         successor.on(new TimeoutNow(4, B));
 
-        assertInstanceOf(RequestVote.class, saidTo(C, standing).get(0));
+        assertInstanceOf(RequestVote.class, messagesTo(C, standing).get(0));
         assertInstanceOf(Candidate.class, successor.state);
         assertEquals(5, successor.state.term());
     }
 
     @Test
-    @DisplayName("G3 while a configuration is not committed, or the target lacks it, the target is not told")
-    void isNotToldBeforeItHasTheConfiguration() {
+    @DisplayName("G3 TimeoutNow is not sent while a configuration is uncommitted or the target lacks it")
+    void delaysTimeoutNowUntilTheTargetHasTheConfiguration() {
         SoloNode node = leading();
         node.on(matched(B, 3));
         node.on(matched(C, 3));
         node.assumeConfiguration(node.view.configuration().withLearners(Map.of(D, Member.UNKNOWN)));
         transfer(node, B);
 
-        assertEquals(List.of(), saidTo(B, held(node)), "neither committed nor there");
+        assertEquals(List.of(), messagesTo(B, held(node)), "neither committed nor there");
         node.persisted();
-        assertEquals(List.of(), saidTo(B, node.on(matched(C, 4))), "committed, and not there");
-        assertEquals(List.of(NOW), saidTo(B, node.on(matched(B, 4))));
+        assertEquals(List.of(), messagesTo(B, node.on(matched(C, 4))), "committed, and not there");
+        assertEquals(List.of(NOW), messagesTo(B, node.on(matched(B, 4))));
     }
 
     @Test
-    @DisplayName("G5 however often leadership is asked for, the attempt under way keeps its deadline")
-    void askingAgainDoesNotProlongAnAttempt() {
+    @DisplayName("G5 repeated transfer requests do not extend the deadline of the transfer in progress")
+    void repeatedRequestDoesNotExtendTheDeadline() {
         SoloNode node = leading();
         node.on(matched(B, 2));
         transfer(node, B);
@@ -218,8 +218,8 @@ class TransferRulesTest {
     }
 
     @Test
-    @DisplayName("G5 after an attempt in vain commands go first for as long as they have waited")
-    void anAttemptInVainIsNotRepeatedAtOnce() {
+    @DisplayName("G5 after a transfer times out, commands have priority for as long as they were delayed")
+    void timedOutTransferIsNotRetriedImmediately() {
         SoloNode node = leading();
         node.on(matched(B, 2));
         node.on(matched(C, 1));
@@ -233,7 +233,9 @@ class TransferRulesTest {
         transfer(node, C);
         assertEquals(Optional.empty(), node.leader().transfer());
         assertEquals(
-                Optional.of(C), rules(node).successor(Optional.empty()), "one that stops need not wait, nor try b");
+                Optional.of(C),
+                rules(node).successor(Optional.empty()),
+                "a leader that is shutting down need not wait, and does not retry b");
 
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMaxNanos();
         node.on(new HeartbeatReply(4, B, 0, false));
@@ -242,8 +244,8 @@ class TransferRulesTest {
     }
 
     @Test
-    @DisplayName("G5 after an attempt in vain whoever names nobody has another node lead")
-    void whoNamesNobodyNeedNotWaitAfterAnAttemptInVain() {
+    @DisplayName("G5 after a transfer times out, a request without a target selects another node")
+    void transferWithoutATargetSkipsTheBackoff() {
         SoloNode node = leading();
         node.on(matched(B, 2));
         node.on(matched(C, 1));
@@ -253,20 +255,20 @@ class TransferRulesTest {
         node.on(new HeartbeatReply(4, C, 0, false));
         node.heartbeatTick();
 
-        Transition transition = node.transferToAnybody();
+        Transition transition = node.transferToAnyVoter();
 
         assertEquals(Optional.empty(), transition.refusal());
         assertEquals(Optional.of(C), node.leader().transfer().map(RoleState.Transfer::target));
     }
 
     @Test
-    void aTargetThatHasStartedAnewShowsFirstThatItStillHasAll() {
+    void restartedTargetMustConfirmItsLogFirst() {
         SoloNode node = leading();
         node.on(matched(B, 3));
         node.peerRestarted(B);
         transfer(node, B);
 
-        assertEquals(List.of(), saidTo(B, held(node)));
-        assertEquals(List.of(NOW), saidTo(B, node.on(matched(B, 3))));
+        assertEquals(List.of(), messagesTo(B, held(node)));
+        assertEquals(List.of(NOW), messagesTo(B, node.on(matched(B, 3))));
     }
 }

@@ -24,7 +24,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 
-/** How much a leader sends ahead, and when it sends again. */
+/** Tests the leader's pipelining window and its retransmissions. */
 class WindowRulesTest {
     private static final int ENTRY_BYTES = 100;
 
@@ -41,7 +41,7 @@ class WindowRulesTest {
     }
 
     private static List<AppendEntries> sentTo(NodeId peer, Transition transition) {
-        return SoloNode.saidTo(peer, transition).stream()
+        return SoloNode.messagesTo(peer, transition).stream()
                 .map(AppendEntries.class::cast)
                 .toList();
     }
@@ -65,7 +65,7 @@ class WindowRulesTest {
     }
 
     @Test
-    void manySmallBatchesAreNotTooMuchForAMessage() {
+    void limitsTheNumberOfBatchesPerMessage() {
         SoloNode node = leaderWith(1_000_000, 2, 1_000_000);
         for (int i = 0; i < 2_500; i++) {
             node.propose(entriesOf100Bytes(1));
@@ -81,7 +81,7 @@ class WindowRulesTest {
     }
 
     @Test
-    void goesOnProbingWhereItWasWhenAFollowerThatWasNeverHeardOfStartsAnew() {
+    void keepsProbePositionWhenAnUnmatchedFollowerRestarts() {
         SoloNode node = leader(4, THREE, log(1, 2, 2, 3));
         long before = sentTo(B, node.replicate()).get(0).prev().index();
 
@@ -96,7 +96,7 @@ class WindowRulesTest {
     }
 
     @Test
-    void sendsAheadOnceItKnowsWhereTheLogsAgree() {
+    void pipelinesOnceTheLogsMatch() {
         SoloNode node = leaderWith(1_000, 3, 1_000_000);
         node.propose(entriesOf100Bytes(50));
         node.replicate();
@@ -105,7 +105,7 @@ class WindowRulesTest {
         List<AppendEntries> sent = sentTo(B, node.replicate());
 
         assertEquals(Mode.REPLICATE, node.progressOf(B).mode());
-        // The probe, which reached further than its acknowledgement says, is still under way.
+        // The probe, which reached beyond the acknowledged index, is still in flight.
         assertEquals(
                 List.of(1L, 11L),
                 sent.stream().map(request -> request.prev().index()).toList());
@@ -129,7 +129,7 @@ class WindowRulesTest {
     }
 
     @Test
-    void whatGathersWhileTheWindowIsFullLeavesTogether() {
+    void batchesEntriesWhileTheWindowIsFull() {
         SoloNode node = leaderWith(100_000, 1, 1_000_000);
         node.replicate();
         acknowledge(node, B, 1);
@@ -176,7 +176,7 @@ class WindowRulesTest {
     }
 
     @Test
-    void anEntryLargerThanTheBoundTravelsAlone() {
+    void oversizedEntryIsSentAlone() {
         SoloNode node = leaderWith(150, 100, 1_000_000);
         node.replicate();
         acknowledge(node, B, 1);
@@ -192,7 +192,7 @@ class WindowRulesTest {
     }
 
     @Test
-    void sendsAgainFromWhatIsProvenWhenAnAnswerIsOverdue() {
+    void resendsFromMatchIndexAfterATimeout() {
         SoloNode node = leaderWith(1_000, 2, 1_000_000);
         node.replicate();
         acknowledge(node, B, 1);
@@ -241,13 +241,13 @@ class WindowRulesTest {
     }
 
     @Test
-    void whatIsUnderWayIsForgottenAsItIsAnswered() {
+    void acknowledgementClearsInFlightMessages() {
         SoloNode node = leaderWith(1_000, 3, 1_000_000);
         node.replicate();
         acknowledge(node, B, 1);
         node.propose(batch(4, 2, 1).payloads());
         node.replicate();
-        node.persisted(); // Else it would give up leading: its disk hangs.
+        node.persisted(); // Otherwise the leader would step down because of a stalled disk.
         acknowledge(node, B, 2);
 
         node.nowNanos += 10 * LIMITS.resendNanos();

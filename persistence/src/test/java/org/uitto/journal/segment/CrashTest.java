@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stops the machine, or breaks the disk, at every single change that a scenario makes to it. */
+/** Injects a crash or an I/O error at every disk operation of a scenario. */
 final class CrashTest {
     private static final int GROUPS = 60;
 
@@ -58,7 +58,7 @@ final class CrashTest {
     }
 
     @Test
-    void whatIsServedAfterAFailedForceAndARestartIsDurable() throws IOException {
+    void dataServedAfterAFailedFsyncAndRestartIsDurable() throws IOException {
         int steps = stepsOfWholeRun();
 
         for (int step = 1; step <= steps; step++) {
@@ -72,7 +72,7 @@ final class CrashTest {
     }
 
     @Test
-    void aFailedWriteOrForceLatchesTheJournalShut() throws IOException {
+    void journalStopsWritingAfterAFailedWriteOrFsync() throws IOException {
         int latchings = 0;
         for (int step = 1; step <= 40; step++) {
             SimulatedDirectory disk = new SimulatedDirectory();
@@ -105,7 +105,7 @@ final class CrashTest {
         Script script = new Script(7);
         try (SegmentStore store = Script.open(disk, script.warnings)) {
             script.run(store, GROUPS);
-            assertTrue(store.sizeBytes() < 12 * Script.SEGMENT_BYTES, "space is given back: " + store.sizeBytes());
+            assertTrue(store.sizeBytes() < 12 * Script.SEGMENT_BYTES, "space is reclaimed: " + store.sizeBytes());
         }
         assertEquals(List.of(), script.warnings);
         return disk.steps();
@@ -119,7 +119,7 @@ final class CrashTest {
         }
     }
 
-    /** What is found after a restart is found again after another crash, and can be gone on from. */
+    /** Checks that the contents after a restart survive another crash, and that writing can continue. */
     private static void checkRestart(SimulatedDirectory disk, Script script) throws IOException {
         List<String> warnings = new ArrayList<>();
         Map<String, String> found;

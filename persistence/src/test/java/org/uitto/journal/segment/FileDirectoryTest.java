@@ -53,7 +53,7 @@ final class FileDirectoryTest {
     }
 
     @Test
-    void filesHaveTheSameNamesInEveryLanguage() throws IOException {
+    void fileNamesAreIndependentOfTheLocale() throws IOException {
         Locale before = Locale.getDefault();
         Locale.setDefault(Locale.forLanguageTag("fa-IR"));
         try {
@@ -89,7 +89,7 @@ final class FileDirectoryTest {
     }
 
     @Test
-    void makesFilesOfZerosInAHurryToo() throws IOException {
+    void createsZeroedFilesWhenPreallocationIsCutShort() throws IOException {
         try (FileDirectory directory = new FileDirectory(folder)) {
             for (int pieces : new int[] {0, 1, 4, 100}) {
                 AtomicInteger left = new AtomicInteger(pieces);
@@ -104,7 +104,7 @@ final class FileDirectoryTest {
     }
 
     @Test
-    void makesFilesOfZerosAndMissingFolders() throws IOException {
+    void createsZeroedFilesAndMissingFolders() throws IOException {
         try (FileDirectory directory = new FileDirectory(folder.resolve("a/b/c"));
                 DataFile file = directory.create("five", 5 << 20)) {
             assertEquals(5 << 20, file.sizeBytes());
@@ -124,7 +124,7 @@ final class FileDirectoryTest {
     }
 
     @Test
-    void aJournalOnARealDiskIsFoundAgain() throws IOException {
+    void journalOnARealDiskSurvivesRestarts() throws IOException {
         Script script = new Script(11);
         for (int restart = 0; restart < 3; restart++) {
             try (SegmentStore store = Script.open(new FileDirectory(folder), script.warnings)) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.journal.segment.JournalFinding.Range;
 import org.uitto.journal.segment.JournalFinding.Severity;
 
-/** Whatever is changed behind a journal's back is reported, and an inspection changes nothing itself. */
+/** An inspection reports every external change to a journal, and modifies nothing. */
 final class JournalInspectionTest {
     private final SimulatedDirectory disk = new SimulatedDirectory();
     private Map<String, String> contents = Map.of();
@@ -45,7 +45,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void findsNothingInAJournalThatIsWhole() throws IOException {
+    void reportsNothingForAnIntactJournal() throws IOException {
         JournalReport report = verify(disk.copy());
 
         assertEquals(List.of(), report.findings());
@@ -55,7 +55,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void reportsDamageAtEveryFifthPlace() throws IOException {
+    void reportsCorruptionAtEveryFifthOffset() throws IOException {
         reportFlippedBytes(5);
         reportTruncations(5);
         reportTailsOfZeros(5);
@@ -63,7 +63,7 @@ final class JournalInspectionTest {
 
     @Tag("long")
     @Test
-    void reportsDamageAtEveryPlace() throws IOException {
+    void reportsCorruptionAtEveryOffset() throws IOException {
         reportFlippedBytes(1);
         reportTruncations(1);
         reportTailsOfZeros(1);
@@ -89,7 +89,10 @@ final class JournalInspectionTest {
         assertTrue(damaged * step > 1000, "damaged " + damaged);
     }
 
-    /** Whatever is reported as no damage must be none: the journal opens and has all its events. */
+    /**
+     * Checks that the change is reported. If it is not reported as corruption, the journal must open with all its
+     * events.
+     */
     private boolean checkReported(SimulatedDirectory changed, String how) throws IOException {
         List<JournalFinding> findings;
         boolean isSound;
@@ -111,7 +114,7 @@ final class JournalInspectionTest {
         return !isSound;
     }
 
-    /** What a file holds behind its last record may be anything. */
+    /** The bytes after a file's last record are irrelevant. */
     private void checkHarmless(SimulatedDirectory changed, String how) throws IOException {
         assertTrue(verify(changed).isSound(), how);
         checkOpens(changed, how);
@@ -123,16 +126,16 @@ final class JournalInspectionTest {
         }
     }
 
-    /** Where the last record of a segment ends; what is behind that means nothing. The length of any other file. */
+    /** Returns the end of a segment's last record, or the length of any other file. */
     private int endOfRecords(String name) throws IOException {
         DataFile file = disk.open(name);
         List<Long> numbers = FileNames.segmentNumbers(List.of(name));
         if (numbers.isEmpty()) {
             return (int) file.sizeBytes();
         }
-        SegmentVerifier survey = new SegmentVerifier(disk, file, numbers.get(0), record -> {});
-        survey.readIntact(Integer.MAX_VALUE, (end, chain) -> {});
-        return survey.end;
+        SegmentVerifier verifier = new SegmentVerifier(disk, file, numbers.get(0), record -> {});
+        verifier.readIntact(Integer.MAX_VALUE, (end, chain) -> {});
+        return verifier.end;
     }
 
     private void reportTruncations(int step) throws IOException {
@@ -218,13 +221,13 @@ final class JournalInspectionTest {
             if (isChanged && name.endsWith(".segment")) {
                 SimulatedDirectory changed = disk.copy();
                 changed.put(name, older.get(name));
-                assertTrue(checkReported(changed, name + " of yesterday"), name);
+                assertTrue(checkReported(changed, name + " is an older copy"), name);
             }
         }
     }
 
     @Test
-    void namesTheEventsInADamagedPlace() throws IOException {
+    void namesTheCorruptEvents() throws IOException {
         SimulatedDirectory fresh = JournalRepairTest.events("a", 60);
         String name = FileNames.segment(1);
         int at = JournalRepairTest.indexOf(fresh.get(name), Script.payload("a", 5));
@@ -243,7 +246,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void reportsATornTailAsNoDamageAndLeavesIt() throws IOException {
+    void reportsATornTailAsANoteAndLeavesIt() throws IOException {
         SimulatedDirectory torn = JournalRepairTest.events("a", 3);
         byte[] segment = torn.get(FileNames.segment(1));
         int end = segment.length - 1;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.journal.segment.JournalFinding.Range;
 
-/** A repaired journal opens, and whoever lost acknowledged events is told so. */
+/** A repaired journal opens, and persistence ids that lost acknowledged events get an error. */
 final class JournalRepairTest {
     private static final UUID REPAIRED = new UUID(7, 8);
 
@@ -97,7 +97,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void refusesOnlyWhoLostEventsIfAnIndexTells() throws IOException {
+    void refusesOnlyAffectedIdsIfAnIndexIdentifiesThem() throws IOException {
         Path folder = journal(30, "a", "b");
         flipEvent(folder, 1, "a", 5);
 
@@ -124,7 +124,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void startsADiscardedIdEmptyAndBehindItsHighestSequenceNumber() throws IOException {
+    void discardedIdIsEmptyAndKeepsItsSequenceNumber() throws IOException {
         Path folder = journal(30, "a", "b");
         flipEvent(folder, 1, "a", 5);
         repair(folder, "1");
@@ -143,7 +143,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void refusesEveryoneIfNobodyCanTellWhoseEventsAreLost() throws IOException {
+    void refusesAllIdsIfTheLostEventsAreUnknown() throws IOException {
         Path folder = journal(31, "a", "b");
         long last = lastSegment(folder);
         flip(folder.resolve(FileNames.segment(last)), SegmentHeader.BYTES + 200);
@@ -168,7 +168,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void tellsByItsIndexWhatAMissingSegmentHeld() throws IOException {
+    void identifiesEventsOfAMissingSegmentByItsIndex() throws IOException {
         Path folder = journal(90, "a");
         Files.delete(folder.resolve(FileNames.segment(2)));
 
@@ -181,7 +181,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void losesNothingByTheDamageOfWhatIsDeleted() throws IOException {
+    void corruptDeletedEventsCauseNoLoss() throws IOException {
         Path folder = journal(30, "a", "b");
         try (SegmentStore store = Script.open(new FileDirectory(folder), new ArrayList<>())) {
             store.delete("a", 10);
@@ -200,7 +200,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void onlyMendsWhatHarmedNoEvent() throws IOException {
+    void repairsCorruptIndexAndCheckpointWithoutLoss() throws IOException {
         Path folder = journal(30, "a");
         flip(folder.resolve(FileNames.index(1)), 3);
         flip(folder.resolve(FileNames.SYNCED), 3);
@@ -214,7 +214,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void changesNothingWhenItOnlyLooks() throws IOException {
+    void dryRunChangesNothing() throws IOException {
         Path folder = journal(30, "a", "b");
         flipEvent(folder, 1, "a", 5);
         String before = digest(folder);
@@ -228,7 +228,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void goesOnWithARepairThatWasInterrupted() throws IOException {
+    void resumesAnInterruptedRepair() throws IOException {
         Path folder = journal(30, "a", "b");
         Path fresh = parent.resolve("fresh");
         write(new FileDirectory(fresh), 4, "c");
@@ -255,7 +255,7 @@ final class JournalRepairTest {
     }
 
     @Test
-    void removesWhatARepairThatWasKilledHadPrepared() throws IOException {
+    void removesLeftoversOfAKilledRepair() throws IOException {
         Path folder = journal(30, "a");
         write(new FileDirectory(folder.resolve("repair-20260102-030405")), 4, "c");
         Path notes = Files.createDirectory(folder.resolve("repair-notes"));
@@ -285,7 +285,7 @@ final class JournalRepairTest {
         assertTrue(groups.size() <= 2, () -> "groups begin at " + groups);
     }
 
-    /** Whatever single byte is changed: after the repair each event is there as it was, or its owner is refused. */
+    /** For any single changed byte, each event is intact after the repair, or its persistence id is refused. */
     @Tag("long")
     @Test
     void neverHidesALossWhateverByteIsChanged() throws IOException {
@@ -305,14 +305,14 @@ final class JournalRepairTest {
                 }
                 try (SegmentStore store = Script.open(new FileDirectory(folder), new ArrayList<>())) {
                     for (String persistenceId : List.of("a", "b")) {
-                        checkWholeOrRefused(store, persistenceId, name + " byte " + at);
+                        checkIntactOrRefused(store, persistenceId, name + " byte " + at);
                     }
                 }
             }
         }
     }
 
-    private static void checkWholeOrRefused(SegmentStore store, String persistenceId, String how) throws IOException {
+    private static void checkIntactOrRefused(SegmentStore store, String persistenceId, String how) throws IOException {
         try {
             assertEquals(9, store.highestSequenceNr(persistenceId), how);
         } catch (JournalDamagedException e) {

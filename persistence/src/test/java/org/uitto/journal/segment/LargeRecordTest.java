@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.ChildJvm;
 
-/** A record is written and read in pieces: it needs no memory outside of the heap that is as large as itself. */
+/** A record is written and read in chunks, so it does not need direct memory of its own size. */
 @Timeout(120)
 final class LargeRecordTest {
     @TempDir
     private Path folder;
 
     @Test
-    void aRecordThatIsLargerThanAllDirectMemoryIsStoredAndFoundAgain() throws IOException, InterruptedException {
+    void storesAndReadsARecordLargerThanDirectMemory() throws IOException, InterruptedException {
         List<String> expected = new ArrayList<>();
         for (long first = 1; first <= 6; first += 5) {
             expected.add(first + ": 40000000 bytes");
@@ -29,9 +29,9 @@ final class LargeRecordTest {
                     LargeWriter.class,
                     Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxDirectMemorySize=1m -Xmx200m"),
                     folder.toString());
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertEquals(0, process.waitFor());
-            assertEquals(expected, said.lines().toList());
+            assertEquals(expected, output.lines().toList());
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A process that stores events of 40 MB, or reads them, with as little memory outside of the heap as its settings say. */
+/** A process that writes and reads 40 MB of events under a direct memory limit. */
 final class LargeWriter {
     private static final int PIECE_BYTES = 10_000_000;
 

@@ -13,18 +13,18 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Writes to a journal, knows what it was told of it, and holds that against what a journal says later. */
+/** A random journal workload that tracks acknowledgements and later checks the journal against them. */
 final class Script {
     static final int SEGMENT_BYTES = 1 << 10;
     static final StoreSettings SETTINGS =
             new StoreSettings("test/one", new UUID(0x0123456789ABCDEFL, 0x1122334455667788L), SEGMENT_BYTES, 0);
 
     private final Random random;
-    private final Map<String, Told> streams = new TreeMap<>();
+    private final Map<String, Expected> streams = new TreeMap<>();
     final List<String> warnings = new ArrayList<>();
 
-    /** What is known of one persistence id. */
-    static final class Told {
+    /** The expected state of one persistence id. */
+    static final class Expected {
         long written;
         long acknowledged;
         long deleteAsked;
@@ -34,7 +34,7 @@ final class Script {
     Script(long seed) {
         random = new Random(seed);
         for (String persistenceId : List.of("a", "b", "käytävä|1")) {
-            streams.put(persistenceId, new Told());
+            streams.put(persistenceId, new Expected());
         }
     }
 
@@ -56,7 +56,7 @@ final class Script {
         return new EventWrite(persistenceId, first, last, pieces);
     }
 
-    /** Writes and deletes in {@code groups} groups; stops at the first failure, which it throws on. */
+    /** Writes and deletes in {@code groups} groups; stops at the first failure and rethrows it. */
     void run(SegmentStore store, int groups) {
         for (int group = 0; group < groups; group++) {
             int writes = 1 + random.nextInt(4);
@@ -72,56 +72,56 @@ final class Script {
         List<String> ids = List.copyOf(streams.keySet());
         // The last id is a laggard: little is written to it and nothing deleted, so it pins old segments.
         String persistenceId = ids.get(random.nextInt(8) == 0 ? 2 : random.nextInt(2));
-        Told told = told(persistenceId);
+        Expected state = state(persistenceId);
         if (random.nextInt(6) == 0 && !persistenceId.equals(ids.get(2))) {
-            long to = Math.max(told.deleteAsked, told.written - random.nextInt(3));
-            told.deleteAsked = to;
+            long to = Math.max(state.deleteAsked, state.written - random.nextInt(3));
+            state.deleteAsked = to;
             assertEquals(Optional.empty(), store.delete(persistenceId, to));
             return;
         }
-        long first = told.written + 1;
+        long first = state.written + 1;
         long last = first + (random.nextInt(4) == 0 ? 2 : 0);
-        told.written = last;
+        state.written = last;
         assertEquals(Optional.empty(), store.append(write(persistenceId, first, last)));
     }
 
     private void acknowledge() {
-        for (Told told : streams.values()) {
-            told.acknowledged = told.written;
-            told.deleteAcknowledged = told.deleteAsked;
+        for (Expected state : streams.values()) {
+            state.acknowledged = state.written;
+            state.deleteAcknowledged = state.deleteAsked;
         }
     }
 
-    private Told told(String persistenceId) {
-        Told told = streams.get(persistenceId);
-        if (told == null) {
+    private Expected state(String persistenceId) {
+        Expected state = streams.get(persistenceId);
+        if (state == null) {
             throw new IllegalArgumentException(persistenceId);
         }
-        return told;
+        return state;
     }
 
     /** Checks that the journal has all that was acknowledged and nothing that was not written. */
     void check(SegmentStore store) throws IOException {
-        for (Map.Entry<String, Told> entry : streams.entrySet()) {
-            Told told = entry.getValue();
+        for (Map.Entry<String, Expected> entry : streams.entrySet()) {
+            Expected state = entry.getValue();
             String persistenceId = entry.getKey();
             long highest = store.highestSequenceNr(persistenceId);
             long deletedTo = store.deletedTo(persistenceId);
             assertTrue(
-                    highest >= told.acknowledged && highest <= told.written,
-                    () -> persistenceId + ": highest is " + highest + ", acknowledged " + told.acknowledged);
+                    highest >= state.acknowledged && highest <= state.written,
+                    () -> persistenceId + ": highest is " + highest + ", acknowledged " + state.acknowledged);
             assertTrue(
-                    deletedTo >= told.deleteAcknowledged && deletedTo <= told.deleteAsked,
-                    () -> persistenceId + ": deleted to " + deletedTo + ", acknowledged " + told.deleteAcknowledged);
+                    deletedTo >= state.deleteAcknowledged && deletedTo <= state.deleteAsked,
+                    () -> persistenceId + ": deleted to " + deletedTo + ", acknowledged " + state.deleteAcknowledged);
             checkEvents(store, persistenceId, deletedTo + 1, highest);
         }
     }
 
     /** Goes on from what the journal has after a restart, as a recovered actor does. */
     void resume(SegmentStore store) {
-        streams.forEach((persistenceId, told) -> {
-            told.written = store.highestSequenceNr(persistenceId);
-            told.deleteAsked = store.deletedTo(persistenceId);
+        streams.forEach((persistenceId, state) -> {
+            state.written = store.highestSequenceNr(persistenceId);
+            state.deleteAsked = store.deletedTo(persistenceId);
         });
         acknowledge();
     }
@@ -147,7 +147,7 @@ final class Script {
         assertTrue(end > to, () -> persistenceId + ": events from " + from + " to " + to + " end before " + end);
     }
 
-    /** What the journal holds, in words that can be compared. */
+    /** Returns the journal's contents as comparable strings. */
     static Map<String, String> contents(SegmentStore store) throws IOException {
         Map<String, String> contents = new TreeMap<>();
         for (String persistenceId : store.persistenceIds()) {

@@ -66,7 +66,7 @@ final class SegmentStoreTest {
     }
 
     @Test
-    void refusesAPersistenceIdWithHalfOfACharacter() throws IOException {
+    void refusesAPersistenceIdWithAnUnpairedSurrogate() throws IOException {
         String whole = "room-\uD83D\uDE00";
         String half = whole.substring(0, whole.length() - 1);
         try (SegmentStore store = open()) {
@@ -107,7 +107,7 @@ final class SegmentStoreTest {
     }
 
     @Test
-    void givesSpaceBackAlthoughALaggardNeverDeletes() throws IOException {
+    void reclaimsSpaceAlthoughOneIdNeverDeletes() throws IOException {
         long mostBytes = 0;
         long liveBytes = 0;
         try (SegmentStore store = open()) {
@@ -139,7 +139,7 @@ final class SegmentStoreTest {
     }
 
     @Test
-    void aReplayGoesOnWhileItsSegmentsAreCopiedAndRemoved() throws IOException {
+    void replayContinuesWhileItsSegmentsAreCompacted() throws IOException {
         try (SegmentStore store = open()) {
             for (long sequenceNr = 1; sequenceNr <= 60; sequenceNr++) {
                 write(store, "kept", sequenceNr, sequenceNr);
@@ -195,7 +195,7 @@ final class SegmentStoreTest {
     }
 
     @Test
-    void refusesWritesBeforeTheDiskIsFullAndTakesThemAgainOnceThereIsRoom() throws IOException {
+    void refusesWritesAtTheReserveUntilSpaceIsFreed() throws IOException {
         StoreSettings reserving =
                 new StoreSettings("", new UUID(1, 2), Script.SEGMENT_BYTES, 3L * Script.SEGMENT_BYTES);
         disk.capacity(12L * Script.SEGMENT_BYTES);
@@ -231,7 +231,7 @@ final class SegmentStoreTest {
     }
 
     @Test
-    void tellsOnceThatItIsFullAndOnceThatThereIsRoomAgain() throws IOException {
+    void warnsOnceWhenFullAndOnceWhenSpaceIsFree() throws IOException {
         disk.capacity(3L * Script.SEGMENT_BYTES);
         try (SegmentStore store = open()) {
             long written = 0;

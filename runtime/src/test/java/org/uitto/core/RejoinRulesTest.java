@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.core.KnownStorages.storageOf;
+import static org.uitto.core.FakeStorageView.storageOf;
 import static org.uitto.core.Logs.at;
 import static org.uitto.core.Logs.configuration;
 import static org.uitto.core.Logs.configured;
@@ -16,7 +16,7 @@ import static org.uitto.core.SoloNode.B;
 import static org.uitto.core.SoloNode.C;
 import static org.uitto.core.SoloNode.FIVE;
 import static org.uitto.core.SoloNode.THREE;
-import static org.uitto.core.SoloNode.saidTo;
+import static org.uitto.core.SoloNode.messagesTo;
 
 import java.util.List;
 import java.util.Map;
@@ -47,12 +47,12 @@ import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
 import org.uitto.log.internal.NodeIncarnation;
 
-/** A node that may have forgotten what it promised has no say, and gets it back only when that can do no harm; scenario A15. */
-class NewcomerRulesTest {
+/** A node that may have lost acknowledged data does not vote until it is safe to readmit it; scenario A15. */
+class RejoinRulesTest {
     private static final StorageId NEW = new StorageId(77);
 
-    /** Node a of three, that has lost what it had. */
-    private static SoloNode newcomer(long term, LogWindow log) {
+    /** Node a of three, after losing its disk. */
+    private static SoloNode rejoiningNode(long term, LogWindow log) {
         SoloNode node = new SoloNode(
                 A, THREE, log, new Newcomer(new TermAndVote(term, Optional.empty()), 0, Optional.empty(), Set.of()));
         node.storages.save(StorageRecord.initial(NEW));
@@ -63,58 +63,58 @@ class NewcomerRulesTest {
         return new HelloReply(0, peer, node.storages.ownStart(), known, false);
     }
 
-    private static boolean saysOnDisk(Transition transition, boolean admitted) {
+    private static boolean savesAdmitted(Transition transition, boolean admitted) {
         return transition.writes().stream()
                 .anyMatch(write ->
                         write instanceof StorageSaved saved && saved.value().admitted() == admitted);
     }
 
     @Test
-    @DisplayName("A15 a newcomer gives no vote and no pre-vote, in whatever term")
+    @DisplayName("A15 a rejoining node grants no vote and no pre-vote in any term")
     void givesNoVote() {
-        SoloNode node = newcomer(3, log());
+        SoloNode node = rejoiningNode(3, log());
 
         Transition asked = node.on(new RequestVote(4, B, at(3, 9), false));
         Transition preAsked = node.on(new RequestPreVote(4, C, at(3, 9)));
 
-        assertEquals(List.of(new RequestVoteReply(4, A, false)), saidTo(B, asked));
-        assertEquals(List.of(new RequestPreVoteReply(4, A, 4, false)), saidTo(C, preAsked));
+        assertEquals(List.of(new RequestVoteReply(4, A, false)), messagesTo(B, asked));
+        assertEquals(List.of(new RequestPreVoteReply(4, A, 4, false)), messagesTo(C, preAsked));
         assertEquals(4, node.state.term());
         assertEquals(Optional.empty(), node.state.current().votedFor());
     }
 
     @Test
-    @DisplayName("A15 a newcomer stands for no election, and asks again whether it is known")
-    void standsForNoElection() {
-        SoloNode node = newcomer(3, log(1, 2, 3));
+    @DisplayName("A15 a rejoining node does not campaign, and repeats its hello")
+    void doesNotCampaign() {
+        SoloNode node = rejoiningNode(3, log(1, 2, 3));
 
         Transition timeout = node.electionTimeout();
 
         assertInstanceOf(Newcomer.class, node.state);
-        assertEquals(List.of(new Hello(3, A, node.storages.ownStart())), saidTo(B, timeout));
+        assertEquals(List.of(new Hello(3, A, node.storages.ownStart())), messagesTo(B, timeout));
         assertEquals(Transition.ElectionTimer.RESTART, timeout.timer());
     }
 
     @Test
-    @DisplayName("A15 what a newcomer stores it does not acknowledge, and it confirms no leader")
+    @DisplayName("A15 a rejoining node acknowledges no entries and confirms no leader")
     void acknowledgesNothing() {
-        SoloNode node = newcomer(0, log());
+        SoloNode node = rejoiningNode(0, log());
 
         Transition appended = node.on(new AppendEntries(3, B, at(0, 0), entries(1, 1, 3), 0));
         Transition beaten = node.on(new Heartbeat(3, B, 0, 5, false));
         Transition asked = node.on(new Heartbeat(3, B, 0, 5, true));
 
         assertEquals(at(3, 2), node.log.last());
-        assertEquals(List.of(new AppendEntriesReply(3, A, new Stored(2))), saidTo(B, appended));
-        assertEquals(List.of(new Hello(3, A, node.storages.ownStart())), saidTo(B, beaten));
-        assertEquals(List.of(), saidTo(B, asked));
+        assertEquals(List.of(new AppendEntriesReply(3, A, new Stored(2))), messagesTo(B, appended));
+        assertEquals(List.of(new Hello(3, A, node.storages.ownStart())), messagesTo(B, beaten));
+        assertEquals(List.of(), messagesTo(B, asked));
         assertEquals(Optional.of(B), node.state.leader());
     }
 
     @Test
-    @DisplayName("A15 a node that nobody has seen on another storage is admitted; one that a peer has, is not")
+    @DisplayName("A15 a node is admitted only if no peer has seen it on another storage")
     void isAdmittedByAllPeersTogether() {
-        SoloNode node = newcomer(0, log());
+        SoloNode node = rejoiningNode(0, log());
 
         node.on(known(node, B, NEW));
         node.on(known(node, B, NEW));
@@ -124,13 +124,13 @@ class NewcomerRulesTest {
 
         Transition last = node.on(known(node, C, NEW));
         assertInstanceOf(Follower.class, node.state);
-        assertTrue(saysOnDisk(last, true));
+        assertTrue(savesAdmitted(last, true));
     }
 
     @Test
-    @DisplayName("A15 what was said of an earlier start admits nobody")
-    void anAnswerToAnEarlierStartAdmitsNobody() {
-        SoloNode node = newcomer(0, log());
+    @DisplayName("A15 a reply to an earlier incarnation does not admit a node")
+    void ignoresAReplyToAnEarlierIncarnation() {
+        SoloNode node = rejoiningNode(0, log());
         NodeIncarnation earlier = new NodeIncarnation(NEW, 1, 99);
 
         node.on(known(node, B, NEW));
@@ -140,9 +140,9 @@ class NewcomerRulesTest {
     }
 
     @Test
-    @DisplayName("A15 a newcomer is admitted by an entry that names its storage, once that is committed")
+    @DisplayName("A15 a rejoining node is admitted by a committed entry that names its storage")
     void isAdmittedByACommittedEntry() {
-        SoloNode node = newcomer(0, log());
+        SoloNode node = rejoiningNode(0, log());
         Configuration naming = configured(1).configurationAt(1).orElseThrow().with(A, NEW);
         node.on(new AppendEntries(3, B, at(0, 0), List.of(configuration(at(3, 1), naming)), 0));
         assertInstanceOf(Newcomer.class, node.state, "it may yet be replaced");
@@ -152,13 +152,13 @@ class NewcomerRulesTest {
 
         assertInstanceOf(Follower.class, node.state);
         assertEquals(1, node.state.commitIndex());
-        assertTrue(saysOnDisk(committed, true));
+        assertTrue(savesAdmitted(committed, true));
     }
 
     @Test
-    @DisplayName("A15 a newcomer is not admitted by an entry that names another storage of its")
-    void isNotAdmittedByAnEntryOfBefore() {
-        SoloNode node = newcomer(0, log());
+    @DisplayName("A15 a rejoining node is not admitted by an entry that names its earlier storage")
+    void isNotAdmittedByAnEntryNamingItsOldStorage() {
+        SoloNode node = rejoiningNode(0, log());
 
         node.on(new AppendEntries(
                 3,
@@ -172,7 +172,7 @@ class NewcomerRulesTest {
     }
 
     @Test
-    @DisplayName("C25 a node alone in its group needs nobody to admit it")
+    @DisplayName("C25 the node of a single-node group admits itself")
     void aNodeAloneAdmitsItself() {
         SoloNode node =
                 new SoloNode(A, List.of(A), log(), new Newcomer(TermAndVote.INITIAL, 0, Optional.empty(), Set.of()));
@@ -183,21 +183,21 @@ class NewcomerRulesTest {
     }
 
     @Test
-    @DisplayName("A15 a node that a peer has seen in a later start goes on under another name, without a say")
-    void aNodeThatWasSetBackHasNoSay() {
+    @DisplayName("A15 a node that a peer has seen in a later incarnation rejoins with a new storage id")
+    void rolledBackNodeBecomesNonVoting() {
         SoloNode node = SoloNode.follower(3, configured(1, 2));
         StorageId before = node.storages.record().own();
 
         Transition told = node.on(new HelloReply(5, B, node.storages.ownStart(), before, true));
 
         assertInstanceOf(Newcomer.class, node.state);
-        assertTrue(saysOnDisk(told, false));
+        assertTrue(savesAdmitted(told, false));
         assertNotEquals(before, node.storages.record().own());
     }
 
     @Test
-    @DisplayName("A15 an old copy that was put back learns from the log that another storage has taken its place")
-    void anOldCopyLearnsThatItIsOld() {
+    @DisplayName("A15 a restored old copy learns from the log that its storage was replaced")
+    void restoredCopyLearnsThatItWasReplaced() {
         SoloNode node = SoloNode.follower(3, configured(1, 2));
         Configuration moved = configured(1).configurationAt(1).orElseThrow().with(A, NEW);
 
@@ -205,11 +205,11 @@ class NewcomerRulesTest {
         Transition told = node.on(new Heartbeat(4, B, 3, 5, true));
 
         assertInstanceOf(Newcomer.class, node.state);
-        assertTrue(saysOnDisk(told, false));
+        assertTrue(savesAdmitted(told, false));
     }
 
     @Test
-    @DisplayName("A15 a peer remembers the first storage it has seen, and tells whoever asks")
+    @DisplayName("A15 a peer remembers the first storage it has seen, and reports it on request")
     void aPeerRemembersTheFirstStorage() {
         SoloNode node = SoloNode.follower(3, log());
         NodeIncarnation first = new NodeIncarnation(storageOf(B), 1, 1);
@@ -218,15 +218,15 @@ class NewcomerRulesTest {
         Transition greeted = node.on(new Hello(0, B, first));
         Transition again = node.on(new Hello(0, B, second));
 
-        assertTrue(saysOnDisk(greeted, true), "and before it says so");
-        assertEquals(List.of(new HelloReply(3, A, first, storageOf(B), false)), saidTo(B, greeted));
-        assertEquals(List.of(new HelloReply(3, A, second, storageOf(B), false)), saidTo(B, again));
-        assertFalse(saysOnDisk(again, true));
+        assertTrue(savesAdmitted(greeted, true), "it is saved before the reply is sent");
+        assertEquals(List.of(new HelloReply(3, A, first, storageOf(B), false)), messagesTo(B, greeted));
+        assertEquals(List.of(new HelloReply(3, A, second, storageOf(B), false)), messagesTo(B, again));
+        assertFalse(savesAdmitted(again, true));
     }
 
     @Test
-    @DisplayName("A15 a storage that the log names in the place of another is not the first")
-    void aStorageInThePlaceOfAnotherIsNotTheFirst() {
+    @DisplayName("A15 a storage that has replaced another in the log is not the first")
+    void replacementStorageIsNotConfirmedAsTheFirst() {
         Configuration readmitted =
                 configured(1).configurationAt(1).orElseThrow().with(B, NEW);
         SoloNode node = SoloNode.follower(3, configured(1));
@@ -235,8 +235,8 @@ class NewcomerRulesTest {
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
         Transition earlier = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 2, 2)));
 
-        assertEquals(storageOf(B), ((HelloReply) saidTo(B, greeted).get(0)).known());
-        assertEquals(NEW, ((HelloReply) saidTo(B, earlier).get(0)).known());
+        assertEquals(storageOf(B), ((HelloReply) messagesTo(B, greeted).get(0)).known());
+        assertEquals(NEW, ((HelloReply) messagesTo(B, earlier).get(0)).known());
     }
 
     @Test
@@ -246,24 +246,24 @@ class NewcomerRulesTest {
 
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 1, 2)));
 
-        assertEquals(storageOf(B), ((HelloReply) saidTo(B, greeted).get(0)).known());
+        assertEquals(storageOf(B), ((HelloReply) messagesTo(B, greeted).get(0)).known());
     }
 
     @Test
     @DisplayName("A15 nothing is confirmed to a node that was removed and has lost its disk")
-    void nothingIsConfirmedToOneThatTakesNoPart() {
+    void removedNodeGetsNoConfirmation() {
         Configuration without = Configuration.of(List.of(A, C));
         SoloNode node = SoloNode.follower(3, log());
         node.on(new AppendEntries(3, C, at(0, 0), List.of(configuration(at(3, 1), without)), 1));
 
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
 
-        assertEquals(List.of(), saidTo(B, greeted));
+        assertEquals(List.of(), messagesTo(B, greeted));
     }
 
     @Test
-    @DisplayName("E24 where some settings name more first members than others, those whom not all know have no say")
-    void whoIsUnknownToTheSettingsOfAnotherHasNoSay() {
+    @DisplayName("E24 if the configured initial members differ, nodes that some do not know are not admitted")
+    void nodeMissingFromAPeersInitialMembersIsNotAdmitted() {
         Map<NodeId, SoloNode> nodes = new TreeMap<>();
         for (NodeId node : FIVE) {
             List<NodeId> named = node.equals(B) || node.equals(C) ? THREE : FIVE;
@@ -276,7 +276,7 @@ class NewcomerRulesTest {
             for (NodeId peer : node.view.configuration().peersOf(node.self)) {
                 Transition greeted =
                         Objects.requireNonNull(nodes.get(peer)).on(new Hello(0, node.self, node.storages.ownStart()));
-                saidTo(node.self, greeted).forEach(node::on);
+                messagesTo(node.self, greeted).forEach(node::on);
             }
         }
 
@@ -288,26 +288,25 @@ class NewcomerRulesTest {
     }
 
     @Test
-    @DisplayName(
-            "A15 one that has itself come in the place of another confirms nothing: it does not know what the other had seen")
-    void oneThatIsInThePlaceOfAnotherConfirmsNothing() {
+    @DisplayName("A15 a readmitted node confirms nothing: it does not know what its earlier storage had seen")
+    void readmittedNodeConfirmsNoStorage() {
         SoloNode node = SoloNode.follower(3, log());
         node.storages.save(StorageRecord.initial(storageOf(A)).withAdmission(StorageRecord.Admission.BY_THE_LOG));
 
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
 
-        assertEquals(List.of(), saidTo(B, greeted));
+        assertEquals(List.of(), messagesTo(B, greeted));
     }
 
     @Test
-    @DisplayName("A15 a peer recognises a disk that was set back by its starts")
-    void aPeerRecognisesADiskThatWasSetBack() {
+    @DisplayName("A15 a peer detects a rolled-back disk by its incarnation")
+    void peerDetectsARolledBackDisk() {
         SoloNode node = SoloNode.follower(3, log());
         node.storages.started(B, storageOf(B), 4);
 
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 3, 1)));
 
-        HelloReply reply = (HelloReply) saidTo(B, greeted).get(0);
+        HelloReply reply = (HelloReply) messagesTo(B, greeted).get(0);
         assertTrue(reply.forgotten());
     }
 }

@@ -21,22 +21,22 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How a writer gets its next segment. */
-final class SegmentSupplyTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+/** Tests how a writer gets its next segment. */
+final class SegmentAllocatorTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int SEGMENT_BYTES = 4096;
     private static final int RESERVE_BYTES = 10_000;
 
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final List<String> warnings = new ArrayList<>();
     private final SimulatedDirectory disk = new SimulatedDirectory();
-    private final BackgroundTasks chores = new BackgroundTasks(executor, warnings::add);
-    private final SegmentAllocator supply = new SegmentAllocator(
-            disk, new StoreSettings("", UUID.randomUUID(), SEGMENT_BYTES, RESERVE_BYTES), chores, warnings::add);
+    private final BackgroundTasks tasks = new BackgroundTasks(executor, warnings::add);
+    private final SegmentAllocator allocator = new SegmentAllocator(
+            disk, new StoreSettings("", UUID.randomUUID(), SEGMENT_BYTES, RESERVE_BYTES), tasks, warnings::add);
 
     @AfterEach
     void stop() throws IOException {
-        supply.close();
+        allocator.close();
         executor.shutdownNow();
     }
 
@@ -51,20 +51,20 @@ final class SegmentSupplyTest {
     }
 
     private byte[] nextAfter(Segment removed) throws IOException {
-        supply.recycle(removed);
-        supply.take(9, 100, 100, false).close();
+        allocator.recycle(removed);
+        allocator.take(9, 100, 100, false).close();
         assertEquals(Set.of(FileNames.segment(9)), Set.copyOf(disk.list()));
         return disk.get(FileNames.segment(9));
     }
 
     @Test
-    void aFileThatIsNoLongerNeededBecomesTheNextSegment() throws IOException {
+    void recyclesAnObsoleteFileAsTheNextSegment() throws IOException {
         byte[] next = nextAfter(full(1, SEGMENT_BYTES));
 
         assertEquals(new SegmentHeader.Unused(), SegmentHeader.read(ByteBuffer.wrap(next)));
         assertEquals(7, next[SegmentHeader.BYTES]);
         assertEquals(7, next[SEGMENT_BYTES - 11]);
-        assertEquals(0, next[SEGMENT_BYTES - 10], "what was never written to is given its room");
+        assertEquals(0, next[SEGMENT_BYTES - 10], "the unwritten rest is allocated");
     }
 
     @Test
@@ -77,9 +77,9 @@ final class SegmentSupplyTest {
     }
 
     @Test
-    void whoWantsToReadASegmentWhoseFileIsGivenUpFindsItGone() throws IOException {
+    void readingARecycledSegmentFails() throws IOException {
         Segment removed = full(1, SEGMENT_BYTES);
-        supply.recycle(removed);
+        allocator.recycle(removed);
 
         SegmentSlice run = new SegmentSlice(new EventStream("a"), removed, 0);
         assertThrows(NoSuchFileException.class, () -> new SegmentSliceReader(disk, run).close());
@@ -88,15 +88,15 @@ final class SegmentSupplyTest {
     @Test
     void onlyTwoFilesAreKeptAndNoneOnceTheJournalIsClosed() throws IOException {
         for (int number = 1; number <= 4; number++) {
-            supply.recycle(full(number, SEGMENT_BYTES));
+            allocator.recycle(full(number, SEGMENT_BYTES));
         }
 
         assertEquals(2, disk.list().size());
-        supply.close();
+        allocator.close();
         assertEquals(List.of(), disk.list());
     }
 
-    /** Whether the maker of a file was told to hurry when a writer had come for it. */
+    /** Returns whether preallocation was asked to finish early when a writer was waiting for the file. */
     private boolean hurriesWhenAwaited() throws IOException, InterruptedException, ExecutionException {
         Thread writer = Thread.currentThread();
         CompletableFuture<Boolean> hurried = new CompletableFuture<>();
@@ -106,20 +106,20 @@ final class SegmentSupplyTest {
             }
             hurried.complete(hurry.getAsBoolean());
         });
-        supply.preallocate(2);
-        assertEquals(SEGMENT_BYTES, supply.take(2, 100, 100, false).sizeBytes());
+        allocator.preallocate(2);
+        assertEquals(SEGMENT_BYTES, allocator.take(2, 100, 100, false).sizeBytes());
         return hurried.get();
     }
 
     @Test
-    void aWriterThatWaitsTakesAFileBeforeItIsFilled() {
-        assertEquals(true, assertTimeoutPreemptively(PATIENCE, this::hurriesWhenAwaited));
+    void waitingWriterCutsPreallocationShort() {
+        assertEquals(true, assertTimeoutPreemptively(TIMEOUT, this::hurriesWhenAwaited));
     }
 
     @Test
-    void whereRoomIsScarceItWaitsForAFileThatHasItsRoom() {
+    void writerWaitsForFullPreallocationWhenSpaceIsLow() {
         disk.capacity(RESERVE_BYTES + 3 * SEGMENT_BYTES);
 
-        assertEquals(false, assertTimeoutPreemptively(PATIENCE, this::hurriesWhenAwaited));
+        assertEquals(false, assertTimeoutPreemptively(TIMEOUT, this::hurriesWhenAwaited));
     }
 }

@@ -9,13 +9,13 @@ import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.NodeIncarnation;
 
-/** On which storages the nodes of a test are: its own, which counts, and what peers have shown. */
-final class KnownStorages implements StorageView {
+/** In-memory {@link StorageView}: the node's own admitted storage and the incarnations that peers have reported. */
+final class FakeStorageView implements StorageView {
     private final Map<NodeId, NodeIncarnation> latest = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private StorageRecord record;
 
-    KnownStorages(NodeId self) {
+    FakeStorageView(NodeId self) {
         this.record = StorageRecord.initial(storageOf(self))
                 .withAdmission(StorageRecord.Admission.FIRST)
                 .withGroup(new GroupIdentity(1));
@@ -26,20 +26,20 @@ final class KnownStorages implements StorageView {
         return new StorageId(node.value().hashCode());
     }
 
-    /** From now on the node remembers this. */
+    /** Replaces the stored record. */
     void save(StorageRecord newRecord) {
         record = newRecord;
     }
 
-    /** {@code peer} has been heard of in a start on {@code storage}. */
+    /** Records that {@code peer} has started on {@code storage}. */
     NodeIncarnation started(NodeId peer, StorageId storage, long incarnation) {
         NodeIncarnation start = new NodeIncarnation(storage, incarnation, (int) incarnation);
         latest.put(peer, start);
         return start;
     }
 
-    /** {@code peer} has said to speak {@code version}. */
-    void speaks(NodeId peer, int version) {
+    /** Records that {@code peer} supports protocol {@code version}. */
+    void setVersion(NodeId peer, int version) {
         versions.put(peer, version);
     }
 

@@ -12,14 +12,14 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What keeps a segment from being made refuses writes as long as it lasts, and no longer: nothing was written yet. */
-final class PassingTroubleTest {
-    /** What the system does not do for a while. */
-    private enum Trouble {
-        /** A quota, a limit to the size of files, a disk that may only be read. */
+/** A failure to create a segment rejects writes only while it lasts, because nothing has been written yet. */
+final class TransientFailureTest {
+    /** A temporary failure of the operating system. */
+    private enum Failure {
+        /** A quota, a file size limit or a read-only disk. */
         CREATE("Disk quota exceeded"),
         RENAME("Read-only file system"),
-        /** No descriptors. */
+        /** Out of file descriptors. */
         OPEN("Too many open files"),
         FORCE("Input/output error"),
         ROOM("Mount point not found"),
@@ -27,19 +27,19 @@ final class PassingTroubleTest {
 
         final String words;
 
-        Trouble(String words) {
+        Failure(String words) {
             this.words = words;
         }
     }
 
-    /** A simulated disk with which something is amiss while {@code now} is set. */
-    private static final class TroubledDirectory implements Directory {
+    /** A simulated disk that fails while {@code now} is set. */
+    private static final class FaultyDirectory implements Directory {
         final SimulatedDirectory disk = new SimulatedDirectory();
-        Optional<Trouble> now = Optional.empty();
+        Optional<Failure> now = Optional.empty();
 
-        private void pass(Trouble trouble) throws IOException {
-            if (now.equals(Optional.of(trouble))) {
-                throw new FileSystemException(path(), null, trouble.words);
+        private void failIfActive(Failure failure) throws IOException {
+            if (now.equals(Optional.of(failure))) {
+                throw new FileSystemException(path(), null, failure.words);
             }
         }
 
@@ -60,40 +60,40 @@ final class PassingTroubleTest {
 
         @Override
         public DataFile create(String name, long sizeBytes, BooleanSupplier hurry) throws IOException {
-            if (now.equals(Optional.of(Trouble.MEMORY))) {
-                throw new OutOfMemoryError(Trouble.MEMORY.words);
+            if (now.equals(Optional.of(Failure.MEMORY))) {
+                throw new OutOfMemoryError(Failure.MEMORY.words);
             }
-            pass(Trouble.CREATE);
+            failIfActive(Failure.CREATE);
             return disk.create(name, sizeBytes, hurry);
         }
 
         @Override
         public DataFile open(String name) throws IOException {
-            pass(Trouble.OPEN);
+            failIfActive(Failure.OPEN);
             return disk.open(name);
         }
 
         @Override
         public void rename(String from, String to) throws IOException {
-            pass(Trouble.RENAME);
+            failIfActive(Failure.RENAME);
             disk.rename(from, to);
         }
 
         @Override
         public void delete(String name) throws IOException {
-            pass(Trouble.CREATE);
+            failIfActive(Failure.CREATE);
             disk.delete(name);
         }
 
         @Override
         public void force() throws IOException {
-            pass(Trouble.FORCE);
+            failIfActive(Failure.FORCE);
             disk.force();
         }
 
         @Override
         public long usableBytes() throws IOException {
-            pass(Trouble.ROOM);
+            failIfActive(Failure.ROOM);
             return disk.usableBytes();
         }
 
@@ -103,8 +103,8 @@ final class PassingTroubleTest {
         }
     }
 
-    /** Why an event was not stored. */
-    private static Optional<JournalException> tried(SegmentStore store, long sequenceNr) {
+    /** Tries to write an event, and returns the failure, if any. */
+    private static Optional<JournalException> tryWrite(SegmentStore store, long sequenceNr) {
         try {
             Optional<JournalException> refused = store.append(Script.write("a", sequenceNr, sequenceNr));
             store.commit();
@@ -116,21 +116,21 @@ final class PassingTroubleTest {
 
     @ParameterizedTest
     @EnumSource
-    void writesGoOnOnceASegmentCanBeMadeAgain(Trouble trouble) throws IOException {
-        TroubledDirectory directory = new TroubledDirectory();
+    void writesResumeOnceASegmentCanBeCreatedAgain(Failure failure) throws IOException {
+        FaultyDirectory directory = new FaultyDirectory();
         List<String> warnings = new ArrayList<>();
         long written = 0;
         try (SegmentStore store = Script.open(directory, warnings)) {
             for (int period = 0; period < 2; period++) {
-                directory.now = Optional.of(trouble);
+                directory.now = Optional.of(failure);
                 Optional<JournalException> refused = Optional.empty();
                 while (refused.isEmpty()) {
-                    refused = tried(store, written + 1);
+                    refused = tryWrite(store, written + 1);
                     written += refused.isEmpty() ? 1 : 0;
                 }
-                String said = refused.get().getMessage();
-                assertEquals(trouble == Trouble.FORCE, refused.get() instanceof JournalLatchedException, said);
-                assertTrue(said.contains(trouble.words) && said.contains("simulated"), said);
+                String message = refused.get().getMessage();
+                assertEquals(failure == Failure.FORCE, refused.get() instanceof JournalLatchedException, message);
+                assertTrue(message.contains(failure.words) && message.contains("simulated"), message);
                 assertEquals(written, store.highestSequenceNr("a"));
 
                 directory.now = Optional.empty();

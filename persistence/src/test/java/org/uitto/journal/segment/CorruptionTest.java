@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes a journal behind its back, in every way there is for a small one. */
-final class DamageTest {
+/** Corrupts a small journal in every possible way. */
+final class CorruptionTest {
     private final SimulatedDirectory disk = new SimulatedDirectory();
     private Map<String, String> contents = Map.of();
 
@@ -36,14 +36,14 @@ final class DamageTest {
     }
 
     @Test
-    void everyFlippedBitIsFoundOrHarmless() throws IOException {
+    void everyFlippedBitIsDetectedOrHarmless() throws IOException {
         flipEveryByte(0x01);
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {0x80, 0xFF})
-    void everyFlippedByteIsFoundOrHarmless(int mask) throws IOException {
+    void everyFlippedByteIsDetectedOrHarmless(int mask) throws IOException {
         flipEveryByte(mask);
     }
 
@@ -53,14 +53,14 @@ final class DamageTest {
             for (int at = 0; at < disk.get(name).length; at++) {
                 SimulatedDirectory damaged = disk.copy();
                 damaged.get(name)[at] ^= (byte) mask;
-                found += isFound(damaged, name + " byte " + at + " ^ " + mask) ? 1 : 0;
+                found += isDetected(damaged, name + " byte " + at + " ^ " + mask) ? 1 : 0;
             }
         }
         assertTrue(found > 300, "found " + found);
     }
 
     @Test
-    void withoutTheMarkOnlyTheLastGroupCanBeTakenForTorn() throws IOException {
+    void withoutCheckpointOnlyTheLastGroupCountsAsTorn() throws IOException {
         Script script = new Script(3);
         try (SegmentStore store = Script.open(disk.copy(), script.warnings)) {
             assertEquals(contents, Script.contents(store));
@@ -96,57 +96,57 @@ final class DamageTest {
     }
 
     @Test
-    void everyTruncationOfTheLastSegmentIsFoundOrHarmless() throws IOException {
+    void everyTruncationOfTheLastSegmentIsDetected() throws IOException {
         String active = activeSegment();
         byte[] whole = disk.get(active);
         for (int length = 0; length < whole.length; length++) {
             SimulatedDirectory damaged = disk.copy();
             damaged.put(active, Arrays.copyOf(whole, length));
-            assertTrue(isFound(damaged, active + " cut to " + length), "cut to " + length);
+            assertTrue(isDetected(damaged, active + " cut to " + length), "cut to " + length);
         }
     }
 
     @Test
-    void everyTailOfZerosInTheLastSegmentIsFoundOrHarmless() throws IOException {
+    void everyZeroedTailIsDetectedOrHarmless() throws IOException {
         String active = activeSegment();
         byte[] whole = disk.get(active);
         for (int length = 0; length < whole.length; length++) {
             SimulatedDirectory damaged = disk.copy();
             Arrays.fill(damaged.get(active), length, whole.length, (byte) 0);
-            isFound(damaged, active + " zeroed from " + length);
+            isDetected(damaged, active + " zeroed from " + length);
         }
     }
 
     @Test
-    void everyMissingFileIsFoundOrHarmless() throws IOException {
+    void everyMissingFileIsDetectedOrHarmless() throws IOException {
         for (String name : disk.list()) {
             SimulatedDirectory damaged = disk.copy();
             damaged.remove(name);
 
-            boolean isFound = isFound(damaged, name + " is missing");
+            boolean isDetected = isDetected(damaged, name + " is missing");
 
             boolean isNeeded = name.equals(FileNames.IDENTITY)
                     || (name.endsWith(".segment") && name.compareTo(activeSegment()) <= 0);
-            assertEquals(isNeeded, isFound, name);
+            assertEquals(isNeeded, isDetected, name);
         }
     }
 
     @Test
-    void everySegmentInPlaceOfAnotherIsFound() throws IOException {
+    void detectsASegmentReplacedByAnother() throws IOException {
         for (long number : FileNames.segmentNumbers(disk.list())) {
             for (long other : FileNames.segmentNumbers(disk.list())) {
                 String name = FileNames.segment(number);
                 if (number != other && name.compareTo(activeSegment()) <= 0) {
                     SimulatedDirectory damaged = disk.copy();
                     damaged.put(name, disk.get(FileNames.segment(other)).clone());
-                    assertTrue(isFound(damaged, other + " in place of " + number));
+                    assertTrue(isDetected(damaged, other + " in place of " + number));
                 }
             }
         }
     }
 
     @Test
-    void anOlderCopyOfASegmentIsFound() throws IOException {
+    void detectsAnOlderCopyOfASegment() throws IOException {
         SimulatedDirectory grown = disk.copy();
         String active = activeSegment();
         try (SegmentStore store = Script.open(grown, new ArrayList<>())) {
@@ -157,11 +157,11 @@ final class DamageTest {
         }
         grown.put(active, disk.get(active).clone());
 
-        assertTrue(isFound(grown, "the active segment is of yesterday"));
+        assertTrue(isDetected(grown, "the active segment is an older copy"));
     }
 
     @Test
-    void aSegmentOfAnotherJournalIsFound() throws IOException {
+    void detectsASegmentOfAnotherJournal() throws IOException {
         SimulatedDirectory foreign = new SimulatedDirectory();
         StoreSettings settings = new StoreSettings("test/one", new java.util.UUID(5, 6), Script.SEGMENT_BYTES, 0);
         Script script = new Script(3);
@@ -173,13 +173,13 @@ final class DamageTest {
             if (name.compareTo(activeSegment()) <= 0) {
                 SimulatedDirectory damaged = disk.copy();
                 damaged.put(name, foreign.get(name).clone());
-                assertTrue(isFound(damaged, name + " of another journal"));
+                assertTrue(isDetected(damaged, name + " of another journal"));
             }
         }
     }
 
     @Test
-    void damageInASealedSegmentNamesThePlaceAndTheEvent() throws IOException {
+    void corruptSealedSegmentReportsOffsetAndEvent() throws IOException {
         SimulatedDirectory fresh = new SimulatedDirectory();
         byte[] needle = Script.payload("a", 5);
         try (SegmentStore store = Script.open(fresh, new ArrayList<>())) {
@@ -205,7 +205,7 @@ final class DamageTest {
     }
 
     @Test
-    void damageInTheLastSegmentNamesThePlaceAndTheEvent() throws IOException {
+    void corruptLastSegmentReportsOffsetAndEvent() throws IOException {
         SimulatedDirectory fresh = new SimulatedDirectory();
         try (SegmentStore store = Script.open(fresh, new ArrayList<>())) {
             for (long sequenceNr = 1; sequenceNr <= 8; sequenceNr++) {
@@ -227,7 +227,7 @@ final class DamageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3_900_000})
-    void withoutTheMarkDamageOfAFullGroupIsFoundByTheNext(int damagedBytes) throws IOException {
+    void withoutCheckpointTheNextGroupRevealsACorruptFullGroup(int damagedBytes) throws IOException {
         SimulatedDirectory large = new SimulatedDirectory();
         StoreSettings settings = new StoreSettings("", new UUID(1, 2), 32 << 20, 0);
         try (SegmentStore store = SegmentStore.open(large, settings, Runnable::run, warning -> {})) {
@@ -264,8 +264,8 @@ final class DamageTest {
         return fail("not there");
     }
 
-    /** Whether the damage is refused or reported; if not, the journal must hold just what it should. */
-    private boolean isFound(SimulatedDirectory damaged, String how) throws IOException {
+    /** Returns whether the corruption is detected; if not, the journal's contents must be unchanged. */
+    private boolean isDetected(SimulatedDirectory damaged, String how) throws IOException {
         try (SegmentStore store = Script.open(damaged, new ArrayList<>())) {
             assertEquals(contents, Script.contents(store), how);
             return false;

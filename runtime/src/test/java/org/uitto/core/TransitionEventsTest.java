@@ -30,8 +30,8 @@ import org.uitto.core.PeerMessage.RequestVoteReply;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.TermAndVote;
 
-/** A decision says all that follows from it, so whoever carries it out compares no states. */
-class ConsequencesTest {
+/** A transition lists all its events, so the caller does not need to compare states. */
+class TransitionEventsTest {
     /** Leads term 4 with a log of three, all of it committed and on all disks. */
     private static SoloNode leading() {
         SoloNode node = SoloNode.leader(4, THREE, log(1, 2));
@@ -42,7 +42,7 @@ class ConsequencesTest {
     }
 
     @Test
-    void entriesAreCommittedByTheAnswerThatMakesTheQuorum() {
+    void replyThatCompletesTheQuorumCommitsEntries() {
         SoloNode node = SoloNode.leader(4, THREE, log(1, 2));
 
         assertEquals(List.of(), node.persisted().consequences());
@@ -67,7 +67,7 @@ class ConsequencesTest {
     }
 
     @Test
-    void anElectionThatNobodyWinsHasFailed() {
+    void electionTimeoutOfACandidateReportsElectionFailed() {
         SoloNode node = SoloNode.candidate(4, THREE, log(1));
 
         assertEquals(List.of(new ElectionFailed()), node.electionTimeout().consequences());
@@ -84,7 +84,7 @@ class ConsequencesTest {
     }
 
     @Test
-    void aQuiescedWithThoseWhoAnswerAndWakes() {
+    void leaderQuiescesWithResponsiveFollowersAndWakes() {
         SoloNode node = leading();
 
         assertEquals(
@@ -94,7 +94,7 @@ class ConsequencesTest {
     }
 
     @Test
-    void aHandoverBeginsAndIsAbandonedWhenNothingComesOfIt() {
+    void leadershipTransferIsAbandonedAfterATimeout() {
         SoloNode node = leading();
 
         assertEquals(List.of(new HandoverBegun()), node.transferTo(B).consequences());
@@ -105,7 +105,7 @@ class ConsequencesTest {
     }
 
     @Test
-    void anOperatorIsToldWhyNobodyCanTakeOver() {
+    void transferToAnUnresponsiveNodeIsRefused() {
         SoloNode node = leading();
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMinNanos();
 
@@ -116,7 +116,7 @@ class ConsequencesTest {
     }
 
     @Test
-    void aLeaderSaysThatItsDiskHasStalled() {
+    void leaderReportsAStalledDisk() {
         SoloNode node = SoloNode.leader(4, THREE, log(1, 2));
         long stalledNanos = 2 * SoloNode.LIMITS.electionTimeoutMaxNanos();
         node.nowNanos += stalledNanos;

@@ -3,7 +3,7 @@ package org.uitto.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.core.KnownStorages.storageOf;
+import static org.uitto.core.FakeStorageView.storageOf;
 import static org.uitto.core.Logs.at;
 import static org.uitto.core.Logs.configured;
 import static org.uitto.core.Logs.log;
@@ -12,8 +12,8 @@ import static org.uitto.core.SoloNode.B;
 import static org.uitto.core.SoloNode.C;
 import static org.uitto.core.SoloNode.THREE;
 import static org.uitto.core.SoloNode.candidate;
+import static org.uitto.core.SoloNode.messagesTo;
 import static org.uitto.core.SoloNode.preCandidate;
-import static org.uitto.core.SoloNode.saidTo;
 
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +41,10 @@ import org.uitto.log.StorageId;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.NodeIncarnation;
 
-/** How a leader and candidates treat a peer that is not where it was, and how a leader takes it in again; scenario A15. */
-class ReadmissionTest {
+/**
+ * Tests how leaders and candidates treat a peer whose storage has changed, and how a leader readmits it; scenario A15.
+ */
+class LeaderRejoinRulesTest {
     private static final StorageId NEW = new StorageId(77);
 
     private static AppendEntriesReply matched(long term, NodeId from, long index) {
@@ -53,7 +55,7 @@ class ReadmissionTest {
         return new AppendEntriesReply(term, from, new Stored(index));
     }
 
-    /** Leads term 4; b and c have been heard of where the configuration, entry 1, has them. */
+    /** Leader of term 4; b and c have reported the storages that the configuration (entry 1) names. */
     private static SoloNode leading() {
         SoloNode node = new SoloNode(A, THREE, configured(1, 2, 2), SoloNode.follower(4, log()).state);
         node.storages.started(B, storageOf(B), 1);
@@ -67,8 +69,8 @@ class ReadmissionTest {
     }
 
     @Test
-    @DisplayName("A15 a vote from another storage than the group knows elects nobody")
-    void aVoteFromElsewhereElectsNobody() {
+    @DisplayName("A15 a vote from a storage that the group does not know is not counted")
+    void voteFromAnUnknownStorageIsNotCounted() {
         SoloNode node = candidate(4, THREE, configured(1, 2));
         node.storages.started(B, NEW, 1);
 
@@ -82,25 +84,25 @@ class ReadmissionTest {
     }
 
     @Test
-    @DisplayName("A15 what a newcomer has stored commits nothing")
-    void whatANewcomerHasStoredCommitsNothing() {
+    @DisplayName("A15 entries stored by a rejoining node do not count towards a commit")
+    void rejoiningNodeDoesNotCountTowardsACommit() {
         SoloNode node = leading();
-        node.peerBegunAnew(C, NEW);
+        node.peerRestartedOn(C, NEW);
 
         Transition told = node.on(stored(4, C, 4));
 
         assertEquals(0, node.state.commitIndex());
         assertEquals(Trust.NEWCOMER, node.progressOf(C).trust());
-        assertEquals(List.of(), told.writes(), "before it has committed an entry of its own it admits nobody");
+        assertEquals(List.of(), told.writes(), "it admits no node before it has committed an entry of its own term");
     }
 
     @Test
-    @DisplayName("A15 a leader takes a newcomer in by an entry that a quorum commits without it")
-    void aLeaderTakesANewcomerIn() {
+    @DisplayName("A15 a leader readmits a node by an entry that a quorum commits without that node")
+    void leaderReadmitsARejoiningNode() {
         SoloNode node = leading();
         node.on(matched(4, B, 4));
         assertEquals(4, node.state.commitIndex());
-        node.peerBegunAnew(C, NEW);
+        node.peerRestartedOn(C, NEW);
 
         Transition told = node.on(stored(4, C, 4));
         EntriesAppended entry = (EntriesAppended) told.writes().get(0);
@@ -119,10 +121,10 @@ class ReadmissionTest {
     }
 
     @Test
-    @DisplayName("A15 a leader that could not take a newcomer in yet does when it greets again")
-    void aLeaderTakesANewcomerInWhenItGreetsAgain() {
+    @DisplayName("A15 a leader that could not readmit a node yet does so on its next hello")
+    void leaderRetriesReadmissionOnTheNextHello() {
         SoloNode node = leading();
-        node.peerBegunAnew(C, NEW);
+        node.peerRestartedOn(C, NEW);
         NodeIncarnation start = node.storages.latestStart(C).orElseThrow();
         assertEquals(List.of(), node.on(new Hello(4, C, start)).writes(), "nothing of it is stored there");
         assertEquals(List.of(), node.on(stored(4, C, 4)).writes(), "nothing of this term is committed");
@@ -131,16 +133,16 @@ class ReadmissionTest {
         Transition greeted = node.on(new Hello(4, C, start));
 
         assertInstanceOf(EntriesAppended.class, greeted.writes().get(0));
-        assertEquals(1, saidTo(C, greeted).size());
+        assertEquals(1, messagesTo(C, greeted).size());
     }
 
     @Test
-    @DisplayName("A15 of a peer on another storage nothing is known any more")
-    void ofAPeerOnAnotherStorageNothingIsKnown() {
+    @DisplayName("A15 the progress of a peer is reset when its storage changes")
+    void progressIsResetWhenAPeersStorageChanges() {
         SoloNode node = leading();
         node.on(matched(4, C, 3));
 
-        node.peerBegunAnew(C, NEW);
+        node.peerRestartedOn(C, NEW);
 
         assertEquals(0, node.progressOf(C).matchIndex());
         node.on(matched(4, B, 3));
@@ -148,10 +150,10 @@ class ReadmissionTest {
     }
 
     @Test
-    @DisplayName("A15 a newcomer does not keep a leader in office")
-    void aNewcomerKeepsNoLeaderInOffice() {
+    @DisplayName("A15 a rejoining node does not count for check-quorum")
+    void rejoiningNodeDoesNotCountForCheckQuorum() {
         SoloNode node = leading();
-        node.peerBegunAnew(C, NEW);
+        node.peerRestartedOn(C, NEW);
         node.nowNanos += SoloNode.LIMITS.electionTimeoutMaxNanos();
         node.on(stored(4, C, 1));
         node.on(new HeartbeatReply(4, C, 0, false));
@@ -163,8 +165,8 @@ class ReadmissionTest {
     }
 
     @Test
-    @DisplayName("A15 a follower that lacks after its start what it acknowledged before is told so, and counts no more")
-    void aFollowerThatHasForgottenIsToldSo() {
+    @DisplayName("A15 a follower that has lost acknowledged entries in a restart is notified, and no longer counts")
+    void followerThatLostEntriesIsNotified() {
         SoloNode node = leading();
         node.on(matched(4, C, 4));
         node.storages.started(C, storageOf(C), 2);
@@ -174,7 +176,7 @@ class ReadmissionTest {
         Transition refused = node.on(new AppendEntriesReply(4, C, new Conflict(4, new LogPosition(1, 2))));
 
         assertEquals(Trust.FORGETFUL, node.progressOf(C).trust());
-        HelloReply reply = (HelloReply) saidTo(C, refused).get(0);
+        HelloReply reply = (HelloReply) messagesTo(C, refused).get(0);
         assertTrue(reply.forgotten());
         node.on(matched(4, C, 4));
         assertEquals(Trust.FORGETFUL, node.progressOf(C).trust(), "until it shows another storage");
@@ -196,11 +198,11 @@ class ReadmissionTest {
 
     @Test
     @DisplayName("D2 a readmission that was never committed has no effect once a snapshot took the log's place")
-    void aReadmissionThatWasNeverCommittedHasNoEffectBehindASnapshot() {
+    void snapshotDiscardsAnUncommittedReadmission() {
         SoloNode node = leading();
         Configuration committed = node.view.configuration();
         node.on(matched(4, B, 4));
-        node.peerBegunAnew(C, NEW);
+        node.peerRestartedOn(C, NEW);
         node.on(stored(4, C, 4));
         assertEquals(Optional.of(NEW), node.view.configuration().storageOf(C), "in force, though not committed");
         node.on(new AppendEntriesReply(5, B, new Conflict(5, at(4, 4))));
@@ -218,7 +220,7 @@ class ReadmissionTest {
     }
 
     @Test
-    @DisplayName("B1 a leader that hears of a later term sets its election timer, which it did not need before")
+    @DisplayName("B1 a leader that sees a later term starts its election timer")
     void aLeaderThatStepsDownSetsItsElectionTimer() {
         SoloNode node = leading();
 

@@ -119,17 +119,17 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
 
     /** Handles this replica's verdict. */
     @Override
-    public void judged(ComparisonResult judged) {
+    public void onVerdict(ComparisonResult result) {
         boolean isUsable =
-                judged.verdict() != Verdict.DIFFERS || !judged.sources().isEmpty();
-        if (judged.index() <= replacedUpToIndex || !isUsable) {
+                result.verdict() != Verdict.DIFFERS || !result.sources().isEmpty();
+        if (result.index() <= replacedUpToIndex || !isUsable) {
             return;
         }
         verification.end();
-        switch (judged.verdict()) {
+        switch (result.verdict()) {
             case ALIKE -> onMatch();
-            case DISPUTED -> onDispute(judged.index());
-            case DIFFERS -> onDivergence(judged);
+            case DISPUTED -> onDispute(result.index());
+            case DIFFERS -> onDivergence(result);
         }
     }
 
@@ -157,14 +157,14 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
         error = error.or(() -> Optional.of(message));
     }
 
-    private void onDivergence(ComparisonResult judged) {
+    private void onDivergence(ComparisonResult result) {
         boolean isNew = divergence == null;
-        divergence = judged;
+        divergence = result;
         if (!isNew) {
             return;
         }
         snapshots.setStateValid(false);
-        String message = "The state of this replica has diverged from the majority at index " + judged.index() + ". ";
+        String message = "The state of this replica has diverged from the majority at index " + result.index() + ". ";
         if (wasReplaced) {
             long waitSeconds = MIN_BACKOFF.toSeconds() << Math.min(failures, MAX_DOUBLINGS);
             failures++;

@@ -31,7 +31,7 @@ public sealed interface ComparisonMessage {
 
     /** Handles the messages that verify or replace the state of a replica. */
     interface RepairHandler {
-        void judged(ComparisonResult message);
+        void onVerdict(ComparisonResult result);
 
         void onSnapshotRequest(SnapshotRequest message);
 
@@ -91,7 +91,7 @@ public sealed interface ComparisonMessage {
 
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            repair.judged(this);
+            repair.onVerdict(this);
         }
     }
 

@@ -33,13 +33,13 @@ class GroupIsolationTest extends LoopbackGroups {
     }
 
     private GroupStatus raftStatus(String node, String name) throws Exception {
-        return joined(raft(node).operations().status(name, cluster.contact(node), PATIENCE))
+        return joined(raft(node).operations().status(name, cluster.contact(node), TIMEOUT))
                 .group();
     }
 
     private String leaderOf(String name) {
         TestProbe<Object> waiter = TestProbe.create(cluster.system("a"));
-        return waiter.awaitAssert(PATIENCE, () -> {
+        return waiter.awaitAssert(TIMEOUT, () -> {
             for (String node : NODES) {
                 try {
                     if (raftStatus(node, name).role() == Role.LEADER) {

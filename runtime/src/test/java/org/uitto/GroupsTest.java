@@ -48,7 +48,7 @@ class GroupsTest extends LoopbackGroups {
     }
 
     private List<GroupId> groupsAt(String node) throws Exception {
-        return joined(raft("c").operations().groups(cluster.contact(node), PATIENCE));
+        return joined(raft("c").operations().groups(cluster.contact(node), TIMEOUT));
     }
 
     @Test
@@ -61,7 +61,7 @@ class GroupsTest extends LoopbackGroups {
         joined(stopped);
         raft("b").start(ReplicatedActor.of("one", Counter::new)); // Already running.
 
-        TestProbe.create(cluster.system("a")).awaitAssert(PATIENCE, () -> {
+        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, () -> {
             assertEquals(List.of(new GroupId("one")), raft("a").groups());
             return null;
         });
@@ -87,7 +87,7 @@ class GroupsTest extends LoopbackGroups {
         for (String preferred : NODES) {
             String name = "on-" + preferred;
             increment("a", name);
-            waiter.awaitAssert(PATIENCE, () -> {
+            waiter.awaitAssert(TIMEOUT, () -> {
                 assertEquals(Role.LEADER, statusOf(preferred, name).group().role());
                 return null;
             });
@@ -146,9 +146,9 @@ class GroupsTest extends LoopbackGroups {
             }
             if (round == 2) {
                 for (String node : NODES) {
-                    raft(node).operations().takeSnapshot("one", cluster.contact(node), PATIENCE);
+                    raft(node).operations().takeSnapshot("one", cluster.contact(node), TIMEOUT);
                 }
-                raft("a").operations().transferLeadership("one", Optional.empty(), PATIENCE);
+                raft("a").operations().transferLeadership("one", Optional.empty(), TIMEOUT);
             }
 
             CompletableFuture<?>[] stopped = NODES.stream()

@@ -15,7 +15,7 @@ import org.uitto.replicated.ReplicaStatus;
 
 /** Three nodes on loopback that host any number of counters. */
 abstract class LoopbackGroups {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final List<String> NODES = List.of("a", "b", "c");
 
     final LoopbackCluster cluster;
@@ -46,7 +46,7 @@ abstract class LoopbackGroups {
     final CompletionStage<Long> asked(String node, String name, Function<ActorRef<Long>, Counter.Command> command) {
         ActorSystem<Void> system = cluster.system(node);
         ActorRef<Counter.Command> counter = Raft.get(system).ref(Counter.Command.class, name);
-        return AskPattern.<Counter.Command, Long>ask(counter, command::apply, PATIENCE, system.scheduler());
+        return AskPattern.<Counter.Command, Long>ask(counter, command::apply, TIMEOUT, system.scheduler());
     }
 
     final long increment(String node, String name) throws Exception {
@@ -56,7 +56,7 @@ abstract class LoopbackGroups {
     /** Returns the status of {@code node}'s replica of {@code name}. */
     final ReplicaStatus statusOf(String node, String name) {
         try {
-            return joined(raft(node).operations().status(name, cluster.contact(node), PATIENCE));
+            return joined(raft(node).operations().status(name, cluster.contact(node), TIMEOUT));
         } catch (Exception e) {
             throw new AssertionError(e);
         }

@@ -38,7 +38,7 @@ class QuiescentGroupsTest extends LoopbackGroups {
     }
 
     private void awaitThat(Runnable assertion) {
-        TestProbe.create(cluster.system("a")).awaitAssert(PATIENCE, () -> {
+        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, () -> {
             assertion.run();
             return null;
         });

@@ -39,7 +39,7 @@ class ReplicaSupervisorTest extends LoopbackGroups {
 
         FailAfterWriteJournal.FAILING_GROUPS.add("writing");
         CompletionStage<Long> inFlight = asked("a", "writing", replyTo -> new Counter.Increment(1, replyTo));
-        waiter.awaitAssert(PATIENCE, () -> {
+        waiter.awaitAssert(TIMEOUT, () -> {
             assertTrue(NODES.stream().anyMatch(node -> hasHalted(node, "writing")));
             return null;
         });
@@ -48,7 +48,7 @@ class ReplicaSupervisorTest extends LoopbackGroups {
 
         assertEquals(2, joined(inFlight));
         assertEquals(3, increment("c", "writing"));
-        waiter.awaitAssert(PATIENCE, () -> {
+        waiter.awaitAssert(TIMEOUT, () -> {
             assertTrue(NODES.stream().noneMatch(node -> hasHalted(node, "writing")));
             return null;
         });

@@ -48,14 +48,14 @@ class RestartedNodeTest extends LoopbackGroups {
         TestProbe<AllDeadLetters> lost = TestProbe.create(AllDeadLetters.class, again);
         again.eventStream().tell(new EventStream.Subscribe<>(AllDeadLetters.class, lost.getRef()));
         for (int i = 0; i < MESSAGES; i++) {
-            lost.receiveMessage(PATIENCE);
+            lost.receiveMessage(TIMEOUT);
         }
         raft(follower).start(ReplicatedActor.of("one", Counter::new));
 
         for (int count = 2; count < MESSAGES; count++) {
             assertEquals(count, increment(other, "one"));
             long index = statusOf(other, "one").appliedIndex();
-            lost.awaitAssert(PATIENCE, () -> {
+            lost.awaitAssert(TIMEOUT, () -> {
                 assertTrue(statusOf(follower, "one").appliedIndex() >= index);
                 return null;
             });

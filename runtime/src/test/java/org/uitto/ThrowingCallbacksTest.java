@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.LoopbackGroups.PATIENCE;
+import static org.uitto.LoopbackGroups.TIMEOUT;
 import static org.uitto.LoopbackGroups.joined;
 
 import com.typesafe.config.ConfigFactory;
@@ -185,12 +185,12 @@ class ThrowingCallbacksTest {
         return AskPattern.ask(
                 Raft.get(system).ref(Step.class, "steps"),
                 replyTo -> new Step(place, thrown, replyTo),
-                PATIENCE,
+                TIMEOUT,
                 system.scheduler());
     }
 
     private static long term() throws Exception {
-        return joined(Raft.get(node()).operations().status("steps", CLUSTER.contact("a"), PATIENCE))
+        return joined(Raft.get(node()).operations().status("steps", CLUSTER.contact("a"), TIMEOUT))
                 .group()
                 .term();
     }
@@ -216,7 +216,7 @@ class ThrowingCallbacksTest {
                 assertEquals(++count, joined(reply), place.name());
             }
             if (place == Place.TIMER_COMMAND) {
-                assertTrue(TIMER_FIRED.tryAcquire(2, PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                assertTrue(TIMER_FIRED.tryAcquire(2, TIMEOUT.toSeconds(), TimeUnit.SECONDS));
             }
         }
         assertRejected(
@@ -225,7 +225,7 @@ class ThrowingCallbacksTest {
                                 "steps",
                                 Consistency.local(),
                                 replyTo -> new Step(Place.COMMAND_HANDLER, thrown, replyTo),
-                                PATIENCE),
+                                TIMEOUT),
                 Place.COMMAND_HANDLER);
 
         assertEquals(count + 1, joined(step("client", Place.NOWHERE, thrown)));

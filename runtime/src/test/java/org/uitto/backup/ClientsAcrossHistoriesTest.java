@@ -35,11 +35,14 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 
-/** A client, its stream, its stored offset and its token outlive restores and a fresh start of their group, without an upgrade. */
+/**
+ * Tests a client, its stream, its stored offset and its token across restores and a fresh start of their group, without
+ * a protocol upgrade.
+ */
 @Tag("thorough")
 @Timeout(240)
 class ClientsAcrossHistoriesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String NAME = "one";
 
     @TempDir
@@ -91,12 +94,12 @@ class ClientsAcrossHistoriesTest {
         return joined(AskPattern.<Counter.Command, Long>ask(
                 Raft.get(system).ref(Counter.Command.class, NAME),
                 replyTo -> new Counter.Increment(amount, replyTo),
-                PATIENCE,
+                TIMEOUT,
                 system.scheduler()));
     }
 
     private static CompletionStage<Long> read(ActorSystem<?> system, String token) {
-        return Raft.get(system).read(NAME, Consistency.after(ReadToken.parse(token)), Counter.GetValue::new, PATIENCE);
+        return Raft.get(system).read(NAME, Consistency.after(ReadToken.parse(token)), Counter.GetValue::new, TIMEOUT);
     }
 
     private static CompletionStage<List<Long>> amountsAfter(ActorSystem<?> system, EventOffset offset) {
@@ -113,21 +116,21 @@ class ClientsAcrossHistoriesTest {
     }
 
     @Test
-    void aSecondRestoreOfOneBackupLosesNoAcknowledgedWriteUnnoticed() throws Exception {
+    void aSecondRestoreOfABackupIsDetectedByClients() throws Exception {
         ActorSystem<Void> client = cluster.startClient("client");
         SinkQueueWithCancel<EventEnvelope<Counter.Incremented>> stream = stream(client);
         add(cluster.system("a"), 5);
-        joined(Raft.get(client).operations().takeSnapshot(NAME, cluster.contact("a"), PATIENCE));
+        joined(Raft.get(client).operations().takeSnapshot(NAME, cluster.contact("a"), TIMEOUT));
         EventOffset inBackup = joined(stream.pull()).orElseThrow().offset();
         joined(Raft.get(client)
                 .operations()
                 .backups()
-                .make(new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), PATIENCE)));
+                .make(new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT)));
 
         restoreTo("first");
         assertEquals(6, add(client, 1));
         EventOffset lost = joined(stream.pull()).orElseThrow().offset();
-        String lostToken = joined(Raft.get(client).token(NAME, PATIENCE)).toString();
+        String lostToken = joined(Raft.get(client).token(NAME, TIMEOUT)).toString();
         assertEquals(6, joined(read(cluster.system("a"), lostToken)));
 
         restoreTo("second");
@@ -139,7 +142,7 @@ class ClientsAcrossHistoriesTest {
         assertEquals(
                 1_025,
                 joined(read(
-                        client, joined(Raft.get(client).token(NAME, PATIENCE)).toString())));
+                        client, joined(Raft.get(client).token(NAME, TIMEOUT)).toString())));
         failure(HistoryDivergedException.class, amountsAfter(client, lost));
         EventOffset shared = failure(HistoryDivergedException.class, stream.pull())
                 .lastShared()

@@ -15,7 +15,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 
-/** The replicas that a backup may copy from when nodes of two histories reply. */
+/** Tests which replicas a backup may copy from when nodes of two histories reply. */
 class CurrentHistoryTest {
     private static final GroupId GROUP = new GroupId("group");
     private static final NodeId A = new NodeId("a");
@@ -32,7 +32,7 @@ class CurrentHistoryTest {
     }
 
     @Test
-    void leavesOutANodeOfAnotherHistory() throws Exception {
+    void excludesANodeOfAnotherHistory() throws Exception {
         assertEquals(List.of(leader, follower), CurrentHistory.among(GROUP, List.of(leftover, leader, follower)));
     }
 

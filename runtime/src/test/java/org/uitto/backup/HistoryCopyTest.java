@@ -14,7 +14,7 @@ import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.history.EventPage;
 import org.uitto.log.LogPosition;
 
-/** Which replica's pages get into a backup. */
+/** Tests which replica's event pages are copied into a backup. */
 class HistoryCopyTest {
     private static EventPage page(long first, long last) {
         return new EventPage(first, last, 0, ByteString.emptyByteString());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node's folders have all of a backup, or nothing. */
+/** A restore into a node's directories is atomic. */
 class NodeFoldersTest {
     @TempDir
     private Path folder = Path.of("");
@@ -37,7 +37,7 @@ class NodeFoldersTest {
     }
 
     @Test
-    void theyGetTheirNamesAtTheEnd() throws IOException {
+    void renamesTheDirectoriesOnlyWhenFinished() throws IOException {
         NodeFolders folders = folders();
         fill(folders);
         assertFalse(Files.exists(folder.resolve("journal")));
@@ -48,11 +48,11 @@ class NodeFoldersTest {
         try (var left = Files.list(folder)) {
             assertEquals(2, left.count());
         }
-        assertThrows(UnusableBackupException.class, () -> folders().prepare(), "there are data");
+        assertThrows(UnusableBackupException.class, () -> folders().prepare(), "the node already has data");
     }
 
     @Test
-    void whatACrashBetweenTheTwoHasLeftIsCleared() throws IOException {
+    void cleansUpAfterACrashBetweenTheTwoRenames() throws IOException {
         fill(folders());
         Files.createFile(folder.resolve("journal.renaming"));
         Files.move(folder.resolve("snapshots.restoring"), folder.resolve("snapshots"));

@@ -29,7 +29,7 @@ import org.uitto.metrics.UittoMetrics;
 @Tag("thorough")
 @Timeout(240)
 class PartialRestoreTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path folder = Path.of("");
@@ -53,13 +53,13 @@ class PartialRestoreTest {
     private static Readiness readiness(ActorSystem<?> node) {
         return Raft.get(node)
                 .operations()
-                .readiness(PATIENCE)
+                .readiness(TIMEOUT)
                 .toCompletableFuture()
                 .join();
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - deadline < 0, what);
             LockSupport.parkNanos(50_000_000);
@@ -77,7 +77,7 @@ class PartialRestoreTest {
             Raft.get(b)
                     .operations()
                     .backups()
-                    .make(new Backups.Wanted(List.of(), file, Optional.empty(), PATIENCE))
+                    .make(new Backups.Wanted(List.of(), file, Optional.empty(), TIMEOUT))
                     .toCompletableFuture()
                     .join();
             LoopbackCluster.increment(b, "one", 5);

@@ -20,18 +20,19 @@ import org.uitto.backup.internal.RepeatedAsk;
 @Timeout(60)
 class RepeatedAskTest {
     private final ActorTestKit kit = ActorTestKit.create();
-    private final BlockingQueue<CompletableFuture<String>> questions = new LinkedBlockingQueue<>();
-    private final CompletableFuture<String> answer =
-            RepeatedAsk.ask(kit.system(), Duration.ofMillis(20), this::question).toCompletableFuture();
+    private final BlockingQueue<CompletableFuture<String>> requests = new LinkedBlockingQueue<>();
+    private final CompletableFuture<String> reply = RepeatedAsk.ask(
+                    kit.system(), Duration.ofMillis(20), this::newRequest)
+            .toCompletableFuture();
 
-    private CompletableFuture<String> question() {
+    private CompletableFuture<String> newRequest() {
         CompletableFuture<String> open = new CompletableFuture<>();
-        questions.add(open);
+        requests.add(open);
         return open;
     }
 
     private void leaveUnanswered() throws InterruptedException {
-        assertFalse(questions.take().isDone());
+        assertFalse(requests.take().isDone());
     }
 
     @AfterEach
@@ -40,29 +41,29 @@ class RepeatedAskTest {
     }
 
     @Test
-    void aQuestionThatIsLostIsAskedAgain() throws Exception {
+    void retriesALostRequest() throws Exception {
         leaveUnanswered();
-        questions.take().completeExceptionally(new TimeoutException());
-        questions.take().complete("to the third");
+        requests.take().completeExceptionally(new TimeoutException());
+        requests.take().complete("to the third");
 
-        assertEquals("to the third", answer.get());
+        assertEquals("to the third", reply.get());
     }
 
     @Test
-    void anAnswerThatIsSlowStillCounts() throws Exception {
-        CompletableFuture<String> first = questions.take();
+    void acceptsALateReplyToAnEarlierRequest() throws Exception {
+        CompletableFuture<String> first = requests.take();
         leaveUnanswered();
         first.complete("to the first");
 
-        assertEquals("to the first", answer.get());
+        assertEquals("to the first", reply.get());
     }
 
     @Test
-    void patienceEndsWithThatForTheFirstQuestion() throws Exception {
-        questions.take().completeExceptionally(new TimeoutException());
+    void failsWhenTheFirstRequestTimesOut() throws Exception {
+        requests.take().completeExceptionally(new TimeoutException());
 
         assertInstanceOf(
                 TimeoutException.class,
-                assertThrows(ExecutionException.class, answer::get).getCause());
+                assertThrows(ExecutionException.class, reply::get).getCause());
     }
 }

@@ -19,7 +19,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 
-/** Which nodes of a new cluster get which actor. */
+/** Tests the placement of restored groups on the nodes of a new cluster. */
 class RestoreChoiceTest {
     private static final Set<String> ALL = Set.of("a", "b", "c", "d");
     private static final BackupChain BACKUP = new BackupChain(
@@ -32,7 +32,7 @@ class RestoreChoiceTest {
         return new GroupBackup(name, "b", voters, Optional.empty(), new LogPosition(1, 1), 0, 1, 1);
     }
 
-    private static Map<String, SortedMap<NodeId, Member>> homes(Map<String, Set<String>> members)
+    private static Map<String, SortedMap<NodeId, Member>> placements(Map<String, Set<String>> members)
             throws UnusableBackupException {
         SortedMap<NodeId, Member> nodes = new TreeMap<>();
         ALL.forEach(node -> nodes.put(new NodeId(node), Member.at(node + ":1")));
@@ -40,18 +40,18 @@ class RestoreChoiceTest {
     }
 
     @Test
-    void anActorWithMembersOfItsOwnIsNotGivenToAll() throws UnusableBackupException {
-        String refusal = String.valueOf(assertThrows(UnusableBackupException.class, () -> homes(Map.of()))
+    void aGroupWithItsOwnMembersNeedsExplicitPlacement() throws UnusableBackupException {
+        String refusal = String.valueOf(assertThrows(UnusableBackupException.class, () -> placements(Map.of()))
                 .getMessage());
         assertTrue(refusal.contains("--members own=b,c,d"), refusal);
 
-        Map<String, SortedMap<NodeId, Member>> homes = homes(Map.of("own", Set.of("b", "c", "d")));
-        assertEquals(new NodeId("b"), requireNonNull(homes.get("own")).firstKey());
-        assertEquals(4, requireNonNull(homes.get("everywhere")).size());
+        Map<String, SortedMap<NodeId, Member>> placements = placements(Map.of("own", Set.of("b", "c", "d")));
+        assertEquals(new NodeId("b"), requireNonNull(placements.get("own")).firstKey());
+        assertEquals(4, requireNonNull(placements.get("everywhere")).size());
     }
 
     @Test
-    void onlyNodesOfTheNewClusterCanHaveIt() {
-        assertThrows(UnusableBackupException.class, () -> homes(Map.of("own", Set.of("b", "x"))));
+    void rejectsMembersOutsideTheNewCluster() {
+        assertThrows(UnusableBackupException.class, () -> placements(Map.of("own", Set.of("b", "x"))));
     }
 }

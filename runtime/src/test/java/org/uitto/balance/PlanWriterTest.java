@@ -27,18 +27,18 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.LogStatus;
 
-/** What is planned for what the nodes say, and what an operator is told who has typed something else than was meant. */
+/** Tests the plan that results from the nodes' statuses, and the errors for mistyped goals. */
 class PlanWriterTest {
     private static final BalanceGoal GOAL = BalanceGoal.ALL_GROUPS;
     private static final List<String> GROUPS = List.of("one", "two", "three");
 
-    /** Three groups on a, b and c, all led by a; d runs them too and waits. */
-    private final SortedMap<String, List<GroupStatus>> answers = new TreeMap<>();
+    /** Three groups on a, b and c, all led by a. Node d runs them too, but is not a member yet. */
+    private final SortedMap<String, List<GroupStatus>> statuses = new TreeMap<>();
 
-    private final Set<GroupId> silent = new TreeSet<>();
+    private final Set<GroupId> unresponsive = new TreeSet<>();
 
     PlanWriterTest() {
-        List.of("a", "b", "c", "d").forEach(node -> answers.put(contact(node), replicas(node, GROUPS)));
+        List.of("a", "b", "c", "d").forEach(node -> statuses.put(contact(node), replicas(node, GROUPS)));
     }
 
     private static String contact(String node) {
@@ -76,21 +76,21 @@ class PlanWriterTest {
     }
 
     private BalancePlan plan(BalanceGoal goal) {
-        return new PlanWriter(goal, answers, silent).plan();
+        return new PlanWriter(goal, statuses, unresponsive).plan();
     }
 
     private static NodeId node(String name) {
         return new NodeId(name);
     }
 
-    private void assertRefused(String words, Function<BalanceGoal, BalanceGoal> wish) {
-        BalancePlan plan = plan(wish.apply(GOAL));
+    private void assertRefused(String words, Function<BalanceGoal, BalanceGoal> adjustment) {
+        BalancePlan plan = plan(adjustment.apply(GOAL));
         assertTrue(plan.obstacle().orElse("").contains(words), () -> words + " in " + plan);
         assertEquals(List.of(), plan.moves());
     }
 
     @Test
-    void whoeverWaitsGetsNothingBeforeItIsNamed() {
+    void aWaitingNodeGetsNoReplicasUntilItIsNamed() {
         BalancePlan plan = plan(GOAL);
 
         assertEquals(Set.of(node("a"), node("b"), node("c")), plan.shares().keySet());
@@ -101,7 +101,7 @@ class PlanWriterTest {
     }
 
     @Test
-    void aNodeThatComesGetsItsShare() {
+    void anAddedNodeGetsItsShare() {
         BalancePlan plan = plan(GOAL.with(node("d"), "d:1"));
 
         assertEquals(Optional.empty(), plan.obstacle());
@@ -117,7 +117,7 @@ class PlanWriterTest {
     }
 
     @Test
-    void aNodeThatLeavesIsReplacedInAllGroupsOrInThoseThatAreNamed() {
+    void aRemovedNodeIsReplacedInAllOrNamedGroups() {
         BalanceGoal goal = GOAL.with(node("d"), "d:1").without(node("a"));
 
         assertEquals(new Share(3, 3, 0, 0), plan(goal).shares().get(node("a")));
@@ -127,7 +127,7 @@ class PlanWriterTest {
     }
 
     @Test
-    void whatWasMistypedIsRefusedWithWhatWouldBeRight() {
+    void rejectsAMistypedGoalWithAHint() {
         assertRefused(
                 "d and e can't both be at d:1",
                 goal -> goal.with(node("d"), "d:1").with(node("e"), "d:1"));
@@ -141,18 +141,18 @@ class PlanWriterTest {
         assertRefused("the only remaining nodes would be [a, b]", goal -> goal.without(node("c")));
         assertRefused("Each group needs 5 replicas", goal -> goal.onNodes(5));
         assertThrows(IllegalArgumentException.class, () -> GOAL.onNodes(2));
-        answers.clear();
+        statuses.clear();
         assertRefused("No node that hosts a group replied", goal -> goal);
     }
 
     @Test
-    void whoeverHasLeftMayBeAskedToLeaveAgain() {
+    void removingANodeAgainIsAccepted() {
         assertEquals(Optional.empty(), plan(GOAL.without(node("d"))).obstacle());
     }
 
     @Test
-    void whoeverHasYetToFindItsGroupsIsNamed() {
-        answers.put("d:1", replicas("d", List.of("one")));
+    void warnsOfANodeThatLacksSomeGroups() {
+        statuses.put("d:1", replicas("d", List.of("one")));
 
         BalancePlan plan = plan(GOAL.with(node("d"), "d:1"));
 
@@ -164,9 +164,9 @@ class PlanWriterTest {
     }
 
     @Test
-    void whatStaysAsItIsIsSaid() {
-        answers.put("d:1", replicas("d", List.of("one")));
-        answers.remove("c:1");
+    void warnsOfReplicasThatCannotBeMoved() {
+        statuses.put("d:1", replicas("d", List.of("one")));
+        statuses.remove("c:1");
 
         BalancePlan plan = plan(GOAL.with(node("d"), "d:1").without(node("b")));
 
@@ -181,9 +181,9 @@ class PlanWriterTest {
     }
 
     @Test
-    void aNodeThatLeavesGivesUpWhatItOnlyLearnsToo() {
+    void aRemovedNodeAlsoLosesItsLearnerReplicas() {
         SortedMap<NodeId, Member> learners = new TreeMap<>(Map.of(node("x"), Member.at("x:1")));
-        answers.put("a:1", replicas("a", GROUPS, abc().withLearners(learners)));
+        statuses.put("a:1", replicas("a", GROUPS, abc().withLearners(learners)));
 
         List<Move> moves = plan(GOAL.without(node("x"))).moves();
 
@@ -192,11 +192,11 @@ class PlanWriterTest {
     }
 
     @Test
-    void aGroupOfWhichNoReplicaAnswersIsNamed() {
-        silent.add(new GroupId("one"));
+    void warnsOfAGroupWithNoRespondingReplica() {
+        unresponsive.add(new GroupId("one"));
         assertEquals(List.of(), plan(GOAL).remarks());
 
-        silent.add(new GroupId("four"));
+        unresponsive.add(new GroupId("four"));
         assertEquals(
                 List.of("No replica of four replied, so its placement is unknown: it is left as it is. Try again in a"
                         + " moment."),
@@ -204,11 +204,11 @@ class PlanWriterTest {
     }
 
     @Test
-    void groupsKeepAsManyReplicasAsTheyHave() {
+    void groupsKeepTheirReplicaCount() {
         List<String> nodes = List.of("a", "b", "c", "d", "e");
         Configuration five = Configuration.of(
                 nodes.stream().collect(Collectors.toMap(NodeId::new, node -> Member.at(contact(node)))));
-        nodes.forEach(node -> answers.put(contact(node), replicas(node, GROUPS, five)));
+        nodes.forEach(node -> statuses.put(contact(node), replicas(node, GROUPS, five)));
 
         plan(GOAL).moves().forEach(move -> assertEquals(Set.of(), move.leaving()));
         assertRefused("Each group needs 5 replicas", goal -> goal.without(node("e")));
@@ -217,20 +217,20 @@ class PlanWriterTest {
 
         List<GroupStatus> mixed = replicas("a", List.of("one"), abc());
         mixed.addAll(replicas("a", List.of("two", "three"), five));
-        answers.put("a:1", mixed);
+        statuses.put("a:1", mixed);
         assertRefused("Some groups are on 3 nodes and others on 5", goal -> goal);
         assertEquals(Optional.empty(), plan(GOAL.of(Set.of("one"))).obstacle());
     }
 
     @Test
-    void whereANodeIsOnlyLeadersAreBelieved() {
+    void takesNodeAddressesOnlyFromLeaders() {
         Configuration acd = Configuration.of(
                 Map.of(node("a"), Member.at("a:1"), node("c"), Member.at("c:1"), node("d"), Member.at("new:1")));
         List<GroupStatus> ofA = replicas("a", List.of("one", "two"));
         ofA.addAll(replicas("a", List.of("three"), acd));
-        answers.put("a:1", ofA);
+        statuses.put("a:1", ofA);
         Configuration old = Configuration.of(Map.of(node("d"), Member.at("old:1"), node("z"), Member.at("z:1")));
-        answers.put("z:1", replicas("z", GROUPS, old)); // It left before d moved.
+        statuses.put("z:1", replicas("z", GROUPS, old)); // It left before d moved.
 
         List<Move> moves = plan(GOAL.without(node("b"))).moves();
 

@@ -25,23 +25,23 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
-/** What a plan leads to, for many clusters that were drawn. */
+/** Checks properties of the plans for many random clusters. */
 class PlannerTest {
     private static final int CLUSTERS = 3_000;
 
     /**
-     * A cluster and what is wanted of it.
+     * A cluster and its balancing goal.
      *
-     * @param silent nodes that don't answer: fewer than half of the voters of each group
+     * @param silent unresponsive nodes: fewer than half of the voters of each group
      */
-    private record Drawn(
+    private record Scenario(
             SortedMap<GroupId, GroupPlacement> places, Set<NodeId> staying, Set<NodeId> silent, int replicas) {
         SortedMap<GroupId, GroupPlacement> planned() {
             return new Planner(places, staying, replicas).plan();
         }
 
-        Drawn as(SortedMap<GroupId, GroupPlacement> planned) {
-            return new Drawn(planned, staying, silent, replicas);
+        Scenario as(SortedMap<GroupId, GroupPlacement> planned) {
+            return new Scenario(planned, staying, silent, replicas);
         }
     }
 
@@ -57,13 +57,13 @@ class PlannerTest {
         return new TreeSet<>(shuffled.subList(0, count));
     }
 
-    /** @param silentCount how many nodes don't answer */
-    private static Drawn draw(int seed, int silentCount) {
+    /** @param silentCount the number of unresponsive nodes */
+    private static Scenario randomScenario(int seed, int silentCount) {
         Random random = new Random(seed);
         Set<NodeId> nodes = nodes(3 + random.nextInt(7));
         Set<NodeId> silent = some(random, nodes, Math.min(silentCount, nodes.size() - 1));
-        Set<NodeId> answering = new TreeSet<>(nodes);
-        answering.removeAll(silent);
+        Set<NodeId> responding = new TreeSet<>(nodes);
+        responding.removeAll(silent);
         Set<NodeId> staying = some(random, nodes, 3 + random.nextInt(nodes.size() - 2));
         int replicas = 1 + 2 * random.nextInt((staying.size() + 1) / 2);
         SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
@@ -71,22 +71,22 @@ class PlannerTest {
             Set<NodeId> voters;
             do {
                 voters = some(random, nodes, 1 + random.nextInt(Math.min(5, nodes.size())));
-            } while (!isLed(voters, answering));
-            List<NodeId> able = voters.stream().filter(answering::contains).toList();
+            } while (!hasQuorum(voters, responding));
+            List<NodeId> able = voters.stream().filter(responding::contains).toList();
             places.put(
                     new GroupId("group-" + i),
                     new GroupPlacement(
-                            new TreeSet<>(voters), Optional.of(able.get(random.nextInt(able.size()))), answering));
+                            new TreeSet<>(voters), Optional.of(able.get(random.nextInt(able.size()))), responding));
         }
-        return new Drawn(places, staying, silent, replicas);
+        return new Scenario(places, staying, silent, replicas);
     }
 
-    private static boolean isLed(Set<NodeId> voters, Set<NodeId> answering) {
-        return voters.stream().filter(answering::contains).count() > voters.size() / 2;
+    private static boolean hasQuorum(Set<NodeId> voters, Set<NodeId> responding) {
+        return voters.stream().filter(responding::contains).count() > voters.size() / 2;
     }
 
-    private static IntSummaryStatistics counts(Drawn drawn, ToIntFunction<NodeId> count) {
-        return drawn.staying().stream().mapToInt(count).summaryStatistics();
+    private static IntSummaryStatistics counts(Scenario scenario, ToIntFunction<NodeId> count) {
+        return scenario.staying().stream().mapToInt(count).summaryStatistics();
     }
 
     private static GroupPlacement placeOf(SortedMap<GroupId, GroupPlacement> places, GroupId group) {
@@ -104,46 +104,46 @@ class PlannerTest {
     @Test
     void eachNodeGetsItsShareOfReplicasAndOfLeaders() {
         for (int seed = 0; seed < CLUSTERS; seed++) {
-            Drawn drawn = draw(seed, 0);
+            Scenario scenario = randomScenario(seed, 0);
 
-            SortedMap<GroupId, GroupPlacement> planned = drawn.planned();
+            SortedMap<GroupId, GroupPlacement> planned = scenario.planned();
 
-            String about = seed + ": " + drawn + " to " + planned;
+            String about = seed + ": " + scenario + " to " + planned;
             planned.forEach((group, place) -> {
-                assertEquals(drawn.replicas(), place.voters().size(), about);
-                assertTrue(drawn.staying().containsAll(place.voters()), about);
+                assertEquals(scenario.replicas(), place.voters().size(), about);
+                assertTrue(scenario.staying().containsAll(place.voters()), about);
                 assertTrue(place.voters().contains(place.leader().orElseThrow()), about);
             });
-            IntSummaryStatistics loads = counts(drawn, node -> replicas(planned, node));
+            IntSummaryStatistics loads = counts(scenario, node -> replicas(planned, node));
             assertTrue(loads.getMax() - loads.getMin() <= 1, about);
-            IntSummaryStatistics leads = counts(drawn, node -> count(planned, place -> place.isLedBy(node)));
+            IntSummaryStatistics leads = counts(scenario, node -> count(planned, place -> place.isLedBy(node)));
             assertTrue(leads.getMax() - leads.getMin() <= 1, about);
         }
     }
 
     @Test
-    void whatIsInBalanceIsLeftAlone() {
+    void aBalancedClusterIsLeftUnchanged() {
         for (int seed = 0; seed < CLUSTERS; seed++) {
-            Drawn drawn = draw(seed, seed % 3);
-            SortedMap<GroupId, GroupPlacement> planned = drawn.planned();
+            Scenario scenario = randomScenario(seed, seed % 3);
+            SortedMap<GroupId, GroupPlacement> planned = scenario.planned();
 
-            assertEquals(planned, drawn.as(planned).planned(), seed + ": " + drawn);
+            assertEquals(planned, scenario.as(planned).planned(), seed + ": " + scenario);
         }
     }
 
-    /** Each node that gets replicas gives none away, so nothing is copied that need not be. */
+    /** A node that gains replicas loses none, so there are no unnecessary copies. */
     @Test
-    void noMoreIsCopiedThanNodesLack() {
+    void copiesNoMoreReplicasThanNecessary() {
         for (int seed = 0; seed < CLUSTERS; seed++) {
-            Drawn drawn = draw(seed, 0);
+            Scenario scenario = randomScenario(seed, 0);
             SortedMap<GroupId, GroupPlacement> before =
-                    new Planner(drawn.places(), drawn.staying(), drawn.replicas()).plan();
+                    new Planner(scenario.places(), scenario.staying(), scenario.replicas()).plan();
             Set<NodeId> more = new TreeSet<>(nodes(12));
             SortedMap<GroupId, GroupPlacement> reachable = new TreeMap<>();
             before.forEach(
                     (group, place) -> reachable.put(group, new GroupPlacement(place.voters(), place.leader(), more)));
 
-            SortedMap<GroupId, GroupPlacement> after = new Planner(reachable, more, drawn.replicas()).plan();
+            SortedMap<GroupId, GroupPlacement> after = new Planner(reachable, more, scenario.replicas()).plan();
 
             int copies = 0;
             int lacking = 0;
@@ -155,21 +155,21 @@ class PlannerTest {
             for (NodeId node : more) {
                 lacking += Math.max(0, replicas(after, node) - replicas(before, node));
             }
-            assertEquals(lacking, copies, seed + ": " + drawn);
+            assertEquals(lacking, copies, seed + ": " + scenario);
         }
     }
 
     @Test
-    void noGroupLosesItsMajorityAndNobodySilentGetsAnything() {
+    void keepsQuorumsAndAssignsNothingToUnresponsiveNodes() {
         for (int seed = 0; seed < CLUSTERS; seed++) {
-            Drawn drawn = draw(seed, 1 + seed % 3);
+            Scenario scenario = randomScenario(seed, 1 + seed % 3);
 
-            SortedMap<GroupId, GroupPlacement> planned = drawn.planned();
+            SortedMap<GroupId, GroupPlacement> planned = scenario.planned();
 
-            String about = seed + ": " + drawn + " to " + planned;
+            String about = seed + ": " + scenario + " to " + planned;
             planned.forEach((group, place) -> {
-                GroupPlacement before = placeOf(drawn.places(), group);
-                assertTrue(isLed(place.voters(), before.hosts()), about);
+                GroupPlacement before = placeOf(scenario.places(), group);
+                assertTrue(hasQuorum(place.voters(), before.hosts()), about);
                 Set<NodeId> coming = new HashSet<>(place.voters());
                 coming.removeAll(before.voters());
                 assertTrue(before.hosts().containsAll(coming), about);
@@ -179,7 +179,7 @@ class PlannerTest {
     }
 
     @Test
-    void aGroupWithoutALeaderIsLeftAsItIs() {
+    void aLeaderlessGroupIsLeftUnchanged() {
         GroupId group = new GroupId("lost");
         GroupPlacement lost = new GroupPlacement(new TreeSet<>(nodes(5)), Optional.empty(), nodes(2));
         SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
@@ -189,7 +189,7 @@ class PlannerTest {
     }
 
     @Test
-    void whoeverLeavesStaysWhereNobodyElseRunsTheGroup() {
+    void aRemovedNodeKeepsReplicasThatHaveNoOtherHost() {
         NodeId[] abc = nodes(3).toArray(NodeId[]::new);
         SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
         places.put(new GroupId("rare"), new GroupPlacement(new TreeSet<>(nodes(3)), Optional.of(abc[0]), nodes(3)));

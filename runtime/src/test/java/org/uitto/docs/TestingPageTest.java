@@ -34,11 +34,14 @@ class TestingPageTest {
             "samples/lab");
     private static final Path TESTING = Path.of("../docs/internals/verification.md");
     private static final Path SCENARIOS = Path.of("../docs/internals/scenarios.md");
-    /** A class, a method of it, or a method of the class that was named last, perhaps with the rest of its name left out. */
+    /**
+     * Matches a class, a method of it, or a method of the most recently named class. The method name may be
+     * abbreviated.
+     */
     private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+Test)?(?:\\.(\\w+)(\\.\\.\\.)?)?`");
 
     private static final Pattern ROW = Pattern.compile("\\| ((?:[A-L]\\d+(?:, )?)+) [^|]*\\|[^|]*\\|([^|]*)\\|");
-    private static final String NOT_HERE = "Does not apply:";
+    private static final String NOT_APPLICABLE = "Does not apply:";
 
     private final Map<String, String> sources = new HashMap<>();
 
@@ -61,7 +64,7 @@ class TestingPageTest {
     }
 
     @Test
-    void everyTestThatIsNamedIsThere() throws IOException {
+    void everyNamedTestExists() throws IOException {
         List<String> missing = new ArrayList<>();
         String className = "";
         String pages = Files.readString(TESTING) + Files.readString(SCENARIOS);
@@ -70,14 +73,14 @@ class TestingPageTest {
             String method = named.group(2) == null ? "" : named.group(2);
             String rest = named.group(3) == null ? "\\(" : "\\w*\\(";
             String source = sources.getOrDefault(className, "");
-            boolean isThere = method.isEmpty()
+            boolean exists = method.isEmpty()
                     || Pattern.compile("void " + method + rest).matcher(source).find();
-            if (source.isEmpty() || !isThere) {
+            if (source.isEmpty() || !exists) {
                 missing.add(className + "." + method);
             }
         }
 
-        assertEquals(List.of(), missing, "The pages name tests that there are not");
+        assertEquals(List.of(), missing, "The pages name tests that do not exist");
     }
 
     @Test
@@ -87,10 +90,11 @@ class TestingPageTest {
             Matcher row = ROW.matcher(line);
             if (row.lookingAt()) {
                 List<String> ids = List.of(row.group(1).split(", "));
-                ids.forEach(id -> assertTrue(scenarios.add(id), () -> id + " is there twice"));
+                ids.forEach(id -> assertTrue(scenarios.add(id), () -> id + " is listed twice"));
                 boolean hasTest = NAMED.matcher(row.group(2)).find();
                 assertTrue(
-                        hasTest || row.group(2).strip().startsWith(NOT_HERE), () -> "No test and no reason: " + line);
+                        hasTest || row.group(2).strip().startsWith(NOT_APPLICABLE),
+                        () -> "No test and no reason: " + line);
             }
         }
 

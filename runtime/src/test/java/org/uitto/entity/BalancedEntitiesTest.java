@@ -36,11 +36,14 @@ import org.uitto.balance.MoveOutcome;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 
-/** A type in four groups on more nodes than each of them has: nodes come and go while owners put money into their purses. */
+/**
+ * Tests an entity type in four groups, on more nodes than each group has replicas. Nodes are added and removed under
+ * load.
+ */
 @Tag("long")
 @Timeout(300)
 class BalancedEntitiesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int GROUPS = 4;
     private static final int OWNERS = 32;
 
@@ -60,7 +63,7 @@ class BalancedEntitiesTest {
             .withJoining("d", "e");
 
     private final AtomicIntegerArray puts = new AtomicIntegerArray(OWNERS);
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean isOver;
 
@@ -75,7 +78,7 @@ class BalancedEntitiesTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) { // Until the test's time is over.
+        while (!condition.getAsBoolean()) { // Bounded by the test timeout.
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
@@ -90,12 +93,12 @@ class BalancedEntitiesTest {
         ClusterSharding.get(system).init(Purse.entity());
     }
 
-    /** One command after the other for each owner. */
+    /** Sends commands for {@code owner}, one at a time. */
     private void put(int owner) {
-        underWay.incrementAndGet();
+        inFlight.incrementAndGet();
         ClusterSharding.get(client())
                 .entityRefFor(Purse.KEY, "owner-" + owner)
-                .<Long>ask(replyTo -> new Purse.Put(1, replyTo), PATIENCE)
+                .<Long>ask(replyTo -> new Purse.Put(1, replyTo), TIMEOUT)
                 .whenComplete((amount, failure) -> {
                     if (failure != null) {
                         failures.add(failure);
@@ -105,7 +108,7 @@ class BalancedEntitiesTest {
                     if (!isOver) {
                         put(owner);
                     }
-                    underWay.decrementAndGet();
+                    inFlight.decrementAndGet();
                 });
     }
 
@@ -115,14 +118,14 @@ class BalancedEntitiesTest {
 
     private void balance(BalanceGoal goal) throws Exception {
         Balancing balancing = Raft.get(client()).operations().balancing();
-        BalancePlan plan = joined(balancing.plan(goal, PATIENCE));
+        BalancePlan plan = joined(balancing.plan(goal, TIMEOUT));
         while (plan.obstacle().isPresent()
                 || !plan.remarks().isEmpty()
-                || !plan.moves().isEmpty()) { // Until the test's time is over.
+                || !plan.moves().isEmpty()) { // Bounded by the test timeout.
             if (!plan.moves().isEmpty()) {
-                joined(balancing.carryOut(plan.moves().get(0), PATIENCE));
+                joined(balancing.carryOut(plan.moves().get(0), TIMEOUT));
             }
-            plan = joined(balancing.plan(goal, PATIENCE));
+            plan = joined(balancing.plan(goal, TIMEOUT));
         }
         BalancePlan next = plan;
         Set<Integer> replicas = new TreeSet<>();
@@ -130,8 +133,8 @@ class BalancedEntitiesTest {
         assertTrue(replicas.size() <= 2, next::toString);
     }
 
-    /** Two who balance at once would else leave a group with fewer voters than either wants. */
-    private void assertPlansOfOldAreRefused() throws Exception {
+    /** Otherwise two concurrent rebalancing runs could leave a group with fewer voters than either intends. */
+    private void assertStalePlansAreRefused() throws Exception {
         NodeId voter = Stream.of("b", "c", "d", "e")
                 .filter(this::isMemberOfTheFirst)
                 .map(NodeId::new)
@@ -143,7 +146,7 @@ class BalancedEntitiesTest {
                 new TreeMap<>(),
                 new TreeSet<>(Set.of(voter)),
                 Optional.empty());
-        MoveOutcome outcome = joined(Raft.get(client()).operations().balancing().carryOut(old, PATIENCE));
+        MoveOutcome outcome = joined(Raft.get(client()).operations().balancing().carryOut(old, TIMEOUT));
         assertEquals(MoveOutcome.Result.REFUSED, outcome.result(), outcome::toString);
         assertTrue(isMemberOfTheFirst(voter.value()));
     }
@@ -151,7 +154,7 @@ class BalancedEntitiesTest {
     private boolean isMemberOfTheFirst(String node) {
         return Raft.get(client())
                 .operations()
-                .status(Purse.KEY.group(), cluster.contact(node), PATIENCE)
+                .status(Purse.KEY.group(), cluster.contact(node), TIMEOUT)
                 .toCompletableFuture()
                 .join()
                 .group()
@@ -173,7 +176,7 @@ class BalancedEntitiesTest {
     }
 
     @Test
-    void nodesComeAndGoUnderLoadAndEachKnowsAllGroupsWhereverTheFirstIs() throws Exception {
+    void rebalancesUnderLoadAndEveryNodeFindsAllGroups() throws Exception {
         List.of("a", "b", "c").forEach(this::start);
         cluster.startClient("client");
         IntStream.range(0, OWNERS).forEach(this::put);
@@ -186,7 +189,7 @@ class BalancedEntitiesTest {
         balance(BalanceGoal.ALL_GROUPS.with(d, cluster.contact("d")).with(e, cluster.contact("e")));
         List.of("a", "b", "c", "d", "e").forEach(node -> await(() -> isReady(node)));
         balance(BalanceGoal.ALL_GROUPS.without(new NodeId("a")));
-        assertPlansOfOldAreRefused();
+        assertStalePlansAreRefused();
         cluster.stop("a");
         String outsider = Stream.of("b", "c", "d", "e")
                 .filter(node -> !isMemberOfTheFirst(node))
@@ -196,7 +199,7 @@ class BalancedEntitiesTest {
         start(outsider);
         await(() -> hostedBy(outsider) == GROUPS && isReady(outsider));
         isOver = true;
-        await(() -> underWay.get() == 0);
+        await(() -> inFlight.get() == 0);
 
         assertEquals(List.of(), List.copyOf(failures));
         for (String node : List.of("b", "c", "d", "e")) {
@@ -205,8 +208,8 @@ class BalancedEntitiesTest {
                 EntityRef<Purse.Command> purse = sharding.entityRefFor(Purse.KEY, "owner-" + owner);
                 assertEquals(
                         puts.get(owner),
-                        joined(purse.<Long>read(Consistency.linearizable(), Purse.Look::new, PATIENCE)));
-                assertTrue(joined(purse.<Long>read(Consistency.local(), Purse.Look::new, PATIENCE)) > 0, node);
+                        joined(purse.<Long>read(Consistency.linearizable(), Purse.Look::new, TIMEOUT)));
+                assertTrue(joined(purse.<Long>read(Consistency.local(), Purse.Look::new, TIMEOUT)) > 0, node);
             }
         }
     }

@@ -17,7 +17,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.HostingBehavior;
 
-/** Seats that are held until a time, each with a timer of its own. */
+/** An entity with seat reservations, each of which expires by its own timer. */
 final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event, Bookings.Held> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Bookings");
 
@@ -45,15 +45,15 @@ final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event
 
     record Cleaned() implements Event {}
 
-    /** Seats, and until when each is held. */
+    /** The held seats and their deadlines. */
     record Held(List<String> seats, List<Long> untilMillis) implements KryoSerializable {}
 
     /**
-     * What may differ between nodes.
+     * Differences in code between nodes.
      *
-     * @param isReversed whether timers are named in the other order
-     * @param graceMillis how much longer a seat is held than it was said
-     * @param cleaning how often it cleans up; zero for never
+     * @param isReversed whether timers are declared in reverse order
+     * @param graceMillis how much longer than requested a seat is held
+     * @param cleaning the cleanup interval; zero for never
      */
     record Version(boolean isReversed, long graceMillis, Duration cleaning) {
         static final Version FIRST = new Version(false, 0, Duration.ZERO);

@@ -8,8 +8,11 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** Has boxes in boxes, and a label that tells nobody anything. Nothing at all before it is filled; one with a label alone is thrown away. */
-@SuppressWarnings("NullAway") // Whoever comes from Pekko may have null for a state, and no checker.
+/**
+ * An entity whose state is a chain of nested boxes, with a label that {@code equals} ignores. Its empty state is null.
+ * A labelled box without an inner box counts as deleted.
+ */
+@SuppressWarnings("NullAway") // Code ported from Pekko may use null as a state, without a null checker.
 final class Box extends ReplicatedBehavior<Box.Fill, Box.Fill, Box.Content> implements Deletable<Box.Content> {
     static final EntityTypeKey<Fill> KEY = EntityTypeKey.create(Fill.class, "Box");
 
@@ -17,7 +20,7 @@ final class Box extends ReplicatedBehavior<Box.Fill, Box.Fill, Box.Content> impl
             uitto.kryo.registrations { "org.uitto.entity.Box$Fill" = 1230, "org.uitto.entity.Box$Content" = 1231 }
             """);
 
-    /** @param depth how many boxes there are to be in one another */
+    /** @param depth the number of nested boxes */
     record Fill(int depth, boolean isLabelled) implements KryoSerializable {}
 
     record Content(boolean isLabelled, @Nullable Content inner) implements KryoSerializable {

@@ -26,9 +26,9 @@ import org.uitto.LoopbackCluster;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 
-/** Entities over the network, on nodes that host them and from a system that does not. */
+/** Tests access to entities over the network, from hosting nodes and from a client. */
 class ClusterShardingTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Config SETTINGS = ConfigFactory.parseString("""
                     uitto.log.journal = "pekko.persistence.journal.inmem"
@@ -40,7 +40,7 @@ class ClusterShardingTest {
     }
 
     @Test
-    void reachesEntitiesFromEveryNodeAndFromOutside() throws Exception {
+    void reachesEntitiesFromEveryNodeAndFromAClient() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(SETTINGS, "a", "b", "c")) {
             List<ActorSystem<Void>> systems = new ArrayList<>();
             for (String node : List.of("a", "b", "c")) {
@@ -60,7 +60,7 @@ class ClusterShardingTest {
                 EntityRef<Purse.Command> own = ClusterSharding.get(system).entityRefFor(Purse.KEY, "own-" + i);
                 long sum = 10L * (i + 1);
 
-                assertEquals(sum, joined(anna.<Long>ask(replyTo -> new Purse.Put(10, replyTo), PATIENCE)));
+                assertEquals(sum, joined(anna.<Long>ask(replyTo -> new Purse.Put(10, replyTo), TIMEOUT)));
                 assertTrue(Purse.SEEN.contains(new Purse.Coins("anna", sum, false)));
                 own.tell(new Purse.Put(1, system.ignoreRef()));
                 assertEquals(
@@ -68,12 +68,12 @@ class ClusterShardingTest {
                         joined(AskPattern.<ShardingEnvelope<Purse.Command>, Long>ask(
                                 hosts.get(i),
                                 replyTo -> new ShardingEnvelope<>(own.getEntityId(), new Purse.Put(2, replyTo)),
-                                PATIENCE,
+                                TIMEOUT,
                                 system.scheduler())));
-                assertEquals(2L, joined(own.<Long>askWithStatus(replyTo -> new Purse.Take(1, replyTo), PATIENCE)));
+                assertEquals(2L, joined(own.<Long>askWithStatus(replyTo -> new Purse.Take(1, replyTo), TIMEOUT)));
                 ExecutionException no = assertThrows(
                         ExecutionException.class,
-                        () -> joined(own.<Long>askWithStatus(replyTo -> new Purse.Take(9, replyTo), PATIENCE)));
+                        () -> joined(own.<Long>askWithStatus(replyTo -> new Purse.Take(9, replyTo), TIMEOUT)));
                 StatusReply.ErrorMessage words = assertInstanceOf(StatusReply.ErrorMessage.class, no.getCause());
                 assertEquals("There are 2", words.getMessage());
                 assertReadable(system, anna, sum);
@@ -89,23 +89,23 @@ class ClusterShardingTest {
                 Consistency.linearizable(),
                 Consistency.lease(),
                 Consistency.boundedStale(Duration.ZERO),
-                Consistency.after(joined(sharding.token(Purse.KEY, PATIENCE))))) {
-            assertEquals(sum, joined(anna.<Long>read(consistency, Purse.Look::new, PATIENCE)));
+                Consistency.after(joined(sharding.token(Purse.KEY, TIMEOUT))))) {
+            assertEquals(sum, joined(anna.<Long>read(consistency, Purse.Look::new, TIMEOUT)));
         }
-        long local = joined(anna.<Long>read(Consistency.local(), Purse.Look::new, PATIENCE));
+        long local = joined(anna.<Long>read(Consistency.local(), Purse.Look::new, TIMEOUT));
         assertTrue(local >= 0 && local <= sum, () -> "" + local);
         ExecutionException failure = assertThrows(
                 ExecutionException.class,
                 () -> joined(
-                        anna.<Long>read(Consistency.linearizable(), replyTo -> new Purse.Put(1, replyTo), PATIENCE)));
+                        anna.<Long>read(Consistency.linearizable(), replyTo -> new Purse.Put(1, replyTo), TIMEOUT)));
         assertInstanceOf(ReplicationException.Rejected.class, failure.getCause());
     }
 
     private static void assertListed(ActorSystem<?> system) throws Exception {
         ClusterSharding sharding = ClusterSharding.get(system);
-        assertEquals(5, joined(sharding.count(Purse.KEY, PATIENCE)));
-        EntityPage first = joined(sharding.entityIds(Purse.KEY, Optional.empty(), 3, PATIENCE));
-        EntityPage second = joined(sharding.entityIds(Purse.KEY, first.next(), 3, PATIENCE));
+        assertEquals(5, joined(sharding.count(Purse.KEY, TIMEOUT)));
+        EntityPage first = joined(sharding.entityIds(Purse.KEY, Optional.empty(), 3, TIMEOUT));
+        EntityPage second = joined(sharding.entityIds(Purse.KEY, first.next(), 3, TIMEOUT));
         List<String> all = new ArrayList<>(first.entityIds());
         all.addAll(second.entityIds());
         assertEquals(
@@ -115,9 +115,9 @@ class ClusterShardingTest {
 
         EntityRef<Purse.Command> anna = sharding.entityRefFor(Purse.KEY, "anna");
         assertEquals(Set.of(anna), new HashSet<>(List.of(anna, sharding.entityRefFor(Purse.KEY, "anna"))));
-        assertTrue(joined(anna.delete(PATIENCE)));
-        assertFalse(joined(anna.delete(PATIENCE)));
-        assertEquals(0L, joined(anna.<Long>ask(Purse.Look::new, PATIENCE)));
-        assertEquals(4, joined(sharding.count(Purse.KEY, PATIENCE)));
+        assertTrue(joined(anna.delete(TIMEOUT)));
+        assertFalse(joined(anna.delete(TIMEOUT)));
+        assertEquals(0L, joined(anna.<Long>ask(Purse.Look::new, TIMEOUT)));
+        assertEquals(4, joined(sharding.count(Purse.KEY, TIMEOUT)));
     }
 }

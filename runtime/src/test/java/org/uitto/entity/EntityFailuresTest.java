@@ -37,7 +37,7 @@ import org.uitto.replicated.internal.behavior.HostingBehavior;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 
-/** Failed entities in a host without a group: which events are retained, and what becomes of them. */
+/** Tests failed entities in a host without Raft: which events are retained, and how they are applied later. */
 class EntityFailuresTest {
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString("uitto.entities.awake = 2")
             .withFallback(Notebook.REGISTRATIONS)
@@ -139,9 +139,9 @@ class EntityFailuresTest {
                 host.restartedWith(fault).restartedWith(Fault.NONE).show(VICTIM));
     }
 
-    /** Includes timers, deletions, restarts with every fault, and states that span the pieces in which a snapshot is read. */
+    /** Includes timers, deletions, restarts with every fault, and states that span several snapshot chunks. */
     @Test
-    void endsWithTheBytesOfAReplicaThatNeverFailed() throws IOException {
+    void convergesToTheBytesOfAReplicaThatNeverFailed() throws IOException {
         List<String> lines = List.of(POISON, POISON, Notebook.END, Notebook.REMIND, "a", "b", "é".repeat(70_000));
         List<Fault> faults = List.of(Fault.values());
         int failedCount = 0;

@@ -26,13 +26,13 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.internal.behavior.StateGuard;
 
-/** The host of entities by hand: one command after the other, with no group around it. */
+/** Tests the entity host command by command, without Raft. */
 class EntityHostTest {
-    private static final ActorTestKit SLEEPY = kit(1);
-    private static final ActorTestKit WAKEFUL = kit(1_000);
+    private static final ActorTestKit SMALL_CACHE = kit(1);
+    private static final ActorTestKit LARGE_CACHE = kit(1_000);
 
-    private static ActorTestKit kit(int awake) {
-        return ActorTestKit.create(ConfigFactory.parseString("uitto.entities.awake = " + awake)
+    private static ActorTestKit kit(int cacheSize) {
+        return ActorTestKit.create(ConfigFactory.parseString("uitto.entities.awake = " + cacheSize)
                 .withFallback(Purse.REGISTRATIONS)
                 .withFallback(Box.REGISTRATIONS)
                 .withFallback(ConfigFactory.load()));
@@ -40,8 +40,8 @@ class EntityHostTest {
 
     @AfterAll
     static void stop() {
-        SLEEPY.shutdownTestKit();
-        WAKEFUL.shutdownTestKit();
+        SMALL_CACHE.shutdownTestKit();
+        LARGE_CACHE.shutdownTestKit();
     }
 
     private static Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> host(ActorTestKit kit) {
@@ -57,47 +57,47 @@ class EntityHostTest {
     }
 
     @Test
-    void hasTheSlotsThatPekkoHas() {
-        Persistence persistence = Persistence.get(SLEEPY.system());
+    void usesTheSameSlicesAsPekko() {
+        Persistence persistence = Persistence.get(SMALL_CACHE.system());
         for (String id : List.of("anna", "", "\u00e4\u20ac", "a|b", "0123456789012345678901234567890123456789")) {
             assertEquals(persistence.sliceForPersistenceId("Purse|" + id), Purse.KEY.slotOf(id));
         }
     }
 
     @Test
-    void comesToTheSameBytesWhoeverIsAwake() throws KryoSerializationException {
+    void snapshotBytesDoNotDependOnPassivation() throws KryoSerializationException {
         SplittableRandom random = new SplittableRandom(1);
-        var sleepy = host(SLEEPY);
-        var wakeful = host(WAKEFUL);
-        Entities one = sleepy.emptyState();
-        Entities other = wakeful.emptyState();
+        var smallCache = host(SMALL_CACHE);
+        var largeCache = host(LARGE_CACHE);
+        Entities one = smallCache.emptyState();
+        Entities other = largeCache.emptyState();
         for (int i = 0; i < 2_000; i++) {
             var command = put("owner-" + random.nextInt(300), random.nextInt(1_000));
-            var first = sleepy.handle(one, command);
-            var second = wakeful.handle(other, command);
+            var first = smallCache.handle(one, command);
+            var second = largeCache.handle(other, command);
 
             assertEquals(first.events(), second.events());
             assertEquals(first.reply(), second.reply());
             one = first.state();
             other = second.state();
         }
-        byte[] bytes = KryoCodec.get(SLEEPY.system()).toBytes(one);
-        assertArrayEquals(bytes, KryoCodec.get(WAKEFUL.system()).toBytes(other));
+        byte[] bytes = KryoCodec.get(SMALL_CACHE.system()).toBytes(one);
+        assertArrayEquals(bytes, KryoCodec.get(LARGE_CACHE.system()).toBytes(other));
 
-        KryoCodec codec = KryoCodec.get(SLEEPY.system());
+        KryoCodec codec = KryoCodec.get(SMALL_CACHE.system());
         Entities read = (Entities) codec.fromBytes(codec.idOf(one), bytes, 0, bytes.length);
         assertEquals(one.count(), read.count());
         assertArrayEquals(bytes, codec.toBytes(read));
         for (int owner = 0; owner < 300; owner++) {
             assertEquals(
-                    wakeful.handle(other, look("owner-" + owner)).reply(),
-                    sleepy.handle(read, look("owner-" + owner)).reply());
+                    largeCache.handle(other, look("owner-" + owner)).reply(),
+                    smallCache.handle(read, look("owner-" + owner)).reply());
         }
     }
 
     @Test
-    void leavesEarlierStatesAsTheyWere() {
-        var host = host(SLEEPY);
+    void doesNotModifyEarlierStates() {
+        var host = host(SMALL_CACHE);
         Entities before = host.handle(host.emptyState(), put("anna", 5)).state();
         Entities after = host.handle(before, put("anna", 2)).state();
         host.handle(after, put("bert", 1));
@@ -109,8 +109,8 @@ class EntityHostTest {
     }
 
     @Test
-    void deletesAnEntityThatSaysSoAndOneThatIsToldTo() {
-        var host = host(SLEEPY);
+    void deletesAnEntityByItsStateOrByCommand() {
+        var host = host(SMALL_CACHE);
         Entities both = host.handle(
                         host.handle(host.emptyState(), put("anna", 5)).state(), put("bert", 6))
                 .state();
@@ -130,7 +130,7 @@ class EntityHostTest {
 
     @Test
     void listsEachEntityOnce() {
-        var host = host(SLEEPY);
+        var host = host(SMALL_CACHE);
         Entities all = host.emptyState();
         for (int i = 0; i < 5_000; i++) {
             all = host.handle(all, put("owner-" + i, 1)).state();
@@ -153,8 +153,8 @@ class EntityHostTest {
     }
 
     @Test
-    void listsFewerIfTheyAreLong() {
-        var host = host(SLEEPY);
+    void returnsShorterPagesForLongIds() {
+        var host = host(SMALL_CACHE);
         Entities all = host.emptyState();
         for (int i = 0; i < 200; i++) {
             all = host.handle(all, put("a".repeat(900) + i, 1)).state();
@@ -169,8 +169,8 @@ class EntityHostTest {
     }
 
     @Test
-    void beginsAnewBehindTheEventThatEndsAnEntity() {
-        var host = host(SLEEPY);
+    void restartsFromTheEmptyStateAfterADeletingEvent() {
+        var host = host(SMALL_CACHE);
         Entities before = host.handle(host.emptyState(), put("anna", 5)).state();
 
         var outcome = host.handle(before, new ShardingEnvelope<>("anna", new Purse.Change(3, Rehearsal.asker())));
@@ -180,8 +180,8 @@ class EntityHostTest {
     }
 
     @Test
-    void refusesAnEventThatLeavesNoState() {
-        var host = host(SLEEPY);
+    void rejectsAnEventHandlerThatReturnsNull() {
+        var host = host(SMALL_CACHE);
 
         var failure = assertThrows(
                 IllegalStateException.class,
@@ -191,13 +191,13 @@ class EntityHostTest {
     }
 
     @Test
-    void anEntityHasOneBehaviorWhileItIsAwakeAndAnotherOnceItHasEnded() {
+    void keepsOneBehaviorInstanceUntilTheEntityIsDeleted() {
         List<String> made = new ArrayList<>();
         var host = Rehearsal.of(Entity.of(Purse.KEY, context -> {
                     made.add(context.getEntityId());
                     return new Purse(context.getEntityId());
                 })
-                .together(WAKEFUL.system()));
+                .together(LARGE_CACHE.system()));
         made.clear();
         Entities committed = host.emptyState();
         for (int i = 0; i < 5; i++) {
@@ -215,39 +215,39 @@ class EntityHostTest {
     }
 
     @Test
-    void hearsEachSignalOnceThoughItFailsAtOne() {
-        List<Object> heard = new ArrayList<>();
+    void deliversEachSignalOnceEvenIfAHandlerThrows() {
+        List<Object> received = new ArrayList<>();
         Purse purse = new Purse("anna") {
             @Override
             protected SignalHandler<Coins> signalHandler() {
                 return newSignalHandlerBuilder()
                         .onSignal(ReplicaSignal.RecoveryCompleted.class, (state, signal) -> {
-                            heard.add(signal);
+                            received.add(signal);
                             throw new IllegalStateException("It is forgetful");
                         })
-                        .onSignal(ReplicaSignal.LeadershipGained.class, (state, signal) -> heard.add(signal))
+                        .onSignal(ReplicaSignal.LeadershipGained.class, (state, signal) -> received.add(signal))
                         .build();
             }
         };
-        EntityInstance<Purse.Command> life = new EntityInstance<>("anna", purse, StateGuard.exact(null));
-        Runnable first = life.initialSignals(purse.emptyState(), 3).orElseThrow();
-        Runnable second = life.initialSignals(purse.emptyState(), 3).orElseThrow();
+        EntityInstance<Purse.Command> instance = new EntityInstance<>("anna", purse, StateGuard.exact(null));
+        Runnable first = instance.initialSignals(purse.emptyState(), 3).orElseThrow();
+        Runnable second = instance.initialSignals(purse.emptyState(), 3).orElseThrow();
         first.run();
         second.run();
 
-        assertEquals(List.of(new ReplicaSignal.RecoveryCompleted(), new ReplicaSignal.LeadershipGained(3)), heard);
-        assertEquals(Optional.empty(), life.initialSignals(purse.emptyState(), 3));
+        assertEquals(List.of(new ReplicaSignal.RecoveryCompleted(), new ReplicaSignal.LeadershipGained(3)), received);
+        assertEquals(Optional.empty(), instance.initialSignals(purse.emptyState(), 3));
     }
 
     @Test
-    void looksAtABehaviorWhoseIdsAreNumbers() {
+    void acceptsAFactoryThatRequiresNumericIds() {
         Entity.of(Purse.KEY, context -> new Purse(Long.toString(Long.parseLong(context.getEntityId()))))
-                .together(SLEEPY.system());
+                .together(SMALL_CACHE.system());
     }
 
     @Test
     void doesNotStopTheReplicaWhenAnEntityWantsToStop() {
-        var host = host(SLEEPY);
+        var host = host(SMALL_CACHE);
 
         var outcome = host.handle(host.emptyState(), new ShardingEnvelope<>("anna", new Purse.Rest()));
 
@@ -255,37 +255,37 @@ class EntityHostTest {
         assertFalse(outcome.state().count() > 0);
     }
 
-    /** Equal to another one in fewer words, and nested as deep as it is told to be. */
-    private static Entities nested(ActorTestKit kit, int depth, boolean isLong) {
+    /** Returns three entities nested to {@code depth}. The flag changes their bytes, but not their equality. */
+    private static Entities nested(ActorTestKit kit, int depth, boolean isLabelled) {
         var host = Rehearsal.of(Entity.of(Box.KEY, context -> new Box()).together(kit.system()));
         Entities all = host.emptyState();
         for (int i = 0; i < 3; i++) {
-            all = host.handle(all, new ShardingEnvelope<>("box " + i, new Box.Fill(depth, isLong)))
+            all = host.handle(all, new ShardingEnvelope<>("box " + i, new Box.Fill(depth, isLabelled)))
                     .state();
         }
         return all;
     }
 
     @Test
-    void anEntityThatBeginsAsNothingCanEndAndBeginAnew() {
-        Entities ended = nested(SLEEPY, 1, true);
+    void anEntityWithANullEmptyStateCanBeDeleted() {
+        Entities ended = nested(SMALL_CACHE, 1, true);
         assertEquals(0, ended.count());
 
-        assertEquals(3, nested(SLEEPY, 1, false).count());
+        assertEquals(3, nested(SMALL_CACHE, 1, false).count());
     }
 
-    private static Entities readAgain(Entities written) throws KryoSerializationException {
-        KryoCodec codec = KryoCodec.get(SLEEPY.system());
+    private static Entities roundTrip(Entities written) throws KryoSerializationException {
+        KryoCodec codec = KryoCodec.get(SMALL_CACHE.system());
         byte[] bytes = codec.toBytes(written);
         return (Entities) codec.fromBytes(codec.idOf(written), bytes, 0, bytes.length);
     }
 
     @Test
-    void readsWhateverDepthItWrites() throws KryoSerializationException {
-        for (ActorTestKit kit : List.of(SLEEPY, WAKEFUL)) {
-            Entities deepest = nested(kit, 255, false); // The innermost holds a null, which counts.
+    void readsEveryNestingDepthThatItWrites() throws KryoSerializationException {
+        for (ActorTestKit kit : List.of(SMALL_CACHE, LARGE_CACHE)) {
+            Entities deepest = nested(kit, 255, false); // The innermost box holds a null, which counts as a level.
 
-            assertEquals(deepest, readAgain(deepest));
+            assertEquals(deepest, roundTrip(deepest));
             String refusal = assertThrows(IllegalArgumentException.class, () -> nested(kit, 256, false))
                     .toString();
             assertTrue(refusal.contains("max-depth"), refusal);
@@ -293,24 +293,24 @@ class EntityHostTest {
     }
 
     @Test
-    void equalsOneWhoseEntitiesAreEqualThoughTheirBytesAreNot() throws KryoSerializationException {
-        Entities some = nested(SLEEPY, 3, false);
-        Entities others = nested(WAKEFUL, 3, true);
+    void comparesEntitiesByValueNotByBytes() throws KryoSerializationException {
+        Entities some = nested(SMALL_CACHE, 3, false);
+        Entities others = nested(LARGE_CACHE, 3, true);
 
         assertNotEquals(HexFormat.of().formatHex(bytes(some)), HexFormat.of().formatHex(bytes(others)));
         assertEquals(some, others);
         assertEquals(some.hashCode(), others.hashCode());
-        assertEquals(readAgain(some), readAgain(others));
-        assertNotEquals(some, nested(SLEEPY, 4, false));
-        assertNotEquals(some, host(SLEEPY).emptyState());
+        assertEquals(roundTrip(some), roundTrip(others));
+        assertNotEquals(some, nested(SMALL_CACHE, 4, false));
+        assertNotEquals(some, host(SMALL_CACHE).emptyState());
     }
 
     private static byte[] bytes(Entities entities) throws KryoSerializationException {
-        return KryoCodec.get(SLEEPY.system()).toBytes(entities);
+        return KryoCodec.get(SMALL_CACHE.system()).toBytes(entities);
     }
 
     @Test
-    void refusesWhatCanNotBeStored() {
+    void rejectsAnUnregisteredStateClass() {
         ActorTestKit unregistered = ActorTestKit.create();
         try {
             var refusal = assertThrows(

@@ -23,15 +23,15 @@ import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SequentialModel;
 import org.uitto.testkit.TestKitReport;
 
-/** Entities on simulated clusters, nearly always put to rest between two commands. */
+/** Tests entities on simulated clusters, where they are almost always passivated between two commands. */
 class EntitySimulationTest {
     private static ReplicatedTestKit<EntityCommand<Purse.Command>, EntityEvent, Entities> purses() {
         return ReplicatedTestKit.in("purses", system -> Purse.entity().together(system))
                 .config(ConfigFactory.parseString("uitto.entities.awake = 1").withFallback(Purse.REGISTRATIONS));
     }
 
-    /** One purse, in other words than its handlers': it is all that a command may see or change. */
-    private static final class Alone implements SequentialModel<Long, EntityCommand<Purse.Command>, Object> {
+    /** An independent model of one purse, which is all that a command may read or change. */
+    private static final class PurseModel implements SequentialModel<Long, EntityCommand<Purse.Command>, Object> {
         @Override
         public Long initial() {
             return 0L;
@@ -57,7 +57,7 @@ class EntitySimulationTest {
         }
     }
 
-    private static EntityCommand<Purse.Command> drawn(SeededRandom random, ActorRef<Object> replyTo) {
+    private static EntityCommand<Purse.Command> randomCommand(SeededRandom random, ActorRef<Object> replyTo) {
         String owner = "owner-" + random.between(1, 4);
         Purse.Command command = random.chance(0.6)
                 ? new Purse.Put(random.between(1, 99), replyTo.narrow())
@@ -67,15 +67,16 @@ class EntitySimulationTest {
 
     private static TestKitReport search(long lastSeed) {
         return purses().clients(4)
-                .commands(12, EntitySimulationTest::drawn)
+                .commands(12, EntitySimulationTest::randomCommand)
                 .faults(Faults.random())
-                .withoutExamination() // Which prints all slots for each call; the story below has it.
+                .withoutExamination() // The examination prints all slices for each call; the scripted test below
+                // includes it.
                 .seeds(1, lastSeed)
-                .check(Models.of(new Alone()));
+                .check(Models.of(new PurseModel()));
     }
 
     @Test
-    void eachEntityIsLinearizableAndAlone() {
+    void eachEntityIsLinearizableAndIsolated() {
         TestKitReport report = search(6);
 
         assertTrue(report.answeredCount() > 6 * 20, report::toString);
@@ -83,14 +84,14 @@ class EntitySimulationTest {
 
     @Tag("long")
     @Test
-    void eachEntityIsLinearizableAndAloneWhateverGoesWrong() {
+    void eachEntityIsLinearizableAndIsolatedInManyRuns() {
         TestKitReport report = search(200);
 
         assertTrue(report.answeredCount() > 200 * 20, report::toString);
     }
 
     @Test
-    void entitiesAreThereWithTheNextLeader() {
+    void entitiesSurviveALeaderChange() {
         purses().script(run -> {
                     List<String> owners = new ArrayList<>();
                     for (int i = 0; i < 30; i++) {
@@ -122,7 +123,7 @@ class EntitySimulationTest {
     }
 
     @Test
-    void nobodyIsToldTwoNumbersOfGroupsThoughEachNodeWantsAnother() {
+    void reportsOneGroupCountDespiteDifferentSettings() {
         AtomicInteger made = new AtomicInteger();
         ReplicatedTestKit.in("purses", system -> {
                     int wanted = 1 + made.getAndIncrement() % 5;
@@ -134,7 +135,7 @@ class EntitySimulationTest {
                     for (int i = 0; i < 4; i++) {
                         NodeId leader = run.leader();
                         Asked<Integer> lost = run.ask("a", replyTo -> new EntityCommand.GetGroups<>(true, replyTo));
-                        run.crash(leader); // Perhaps it has said something already.
+                        run.crash(leader); // It may already have replied.
                         told.add(run.<Integer>done("b", replyTo -> new EntityCommand.GetGroups<>(true, replyTo)));
                         run.restart(leader);
                         told.add(lost.reply());

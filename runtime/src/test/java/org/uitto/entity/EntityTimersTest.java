@@ -20,14 +20,14 @@ import org.uitto.testkit.ScriptedRun;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.TestKitReport;
 
-/** Timers of entities, on simulated groups whose clocks begin in 1970. */
+/** Tests entity timers on simulated groups, whose clocks start in 1970. */
 class EntityTimersTest {
     private static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> glasses() {
         return ReplicatedTestKit.in("glasses", system -> Sandglass.entity().together(system))
                 .config(ConfigFactory.parseString("uitto.entities.awake = 2").withFallback(Sandglass.REGISTRATIONS));
     }
 
-    private static void play(Consumer<ScriptedRun<EntityCommand<Command>>> script) {
+    private static void simulate(Consumer<ScriptedRun<EntityCommand<Command>>> script) {
         glasses().script(script).seeds(1, 5).withoutExamination().check(Models.none());
     }
 
@@ -40,8 +40,8 @@ class EntityTimersTest {
     }
 
     @Test
-    void ringOnceAtTheirTimes() {
-        play(run -> {
+    void timersFireOnceAtTheirDeadlines() {
+        simulate(run -> {
             turn(run, "early", 20_000, 0);
             turn(run, "late", 40_000, 0);
             turn(run, "never", Long.MAX_VALUE, 0);
@@ -60,8 +60,8 @@ class EntityTimersTest {
     }
 
     @Test
-    void anEntityThatBeginsAnewHasItsOwn() {
-        play(run -> {
+    void aRecreatedEntityGetsItsOwnTimers() {
+        simulate(run -> {
             turn(run, "anna", 20_000, 0);
             run.<Sand>done("alice", replyTo -> new ShardingEnvelope<>("anna", new Sandglass.Replace(20_000, replyTo)));
             run.runFor(Duration.ofSeconds(30));
@@ -71,8 +71,8 @@ class EntityTimersTest {
     }
 
     @Test
-    void manyRingAtOneTimeWithinMoments() {
-        play(run -> {
+    void manyTimersWithOneDeadlineFirePromptly() {
+        simulate(run -> {
             for (int i = 0; i < 150; i++) {
                 turn(run, "glass " + i, 100_000, 0);
             }
@@ -88,8 +88,8 @@ class EntityTimersTest {
     }
 
     @Test
-    void theNextLeaderKeepsDeadlinesAndPace() {
-        play(run -> {
+    void theNextLeaderKeepsDeadlinesAndIntervals() {
+        simulate(run -> {
             turn(run, "anna", 60_000, 10_000);
             run.runFor(Duration.ofSeconds(25));
             assertEquals(2, look(run, "anna").ticks());
@@ -104,8 +104,8 @@ class EntityTimersTest {
     }
 
     @Test
-    void whatFellDueWhileAllWereDownComesAfterwards() {
-        play(run -> {
+    void timersDueDuringAnOutageFireAfterIt() {
+        simulate(run -> {
             for (int i = 0; i < 30; i++) {
                 turn(run, "glass " + i, 100_000, 0);
             }
@@ -122,8 +122,8 @@ class EntityTimersTest {
     }
 
     @Test
-    void oneThatFailsHoldsUpNoOther() {
-        play(run -> {
+    void aFailingTimerDelaysNoOther() {
+        simulate(run -> {
             turn(run, "stuck", 10_000, 4_000);
             turn(run, "anna", 11_000, 0);
             run.runFor(Duration.ofSeconds(40));
@@ -135,8 +135,8 @@ class EntityTimersTest {
     }
 
     @Test
-    void manyWhoseEventsAreRejectedHoldUpNoOther() {
-        play(run -> {
+    void timersWithRejectedEventsDelayNoOther() {
+        simulate(run -> {
             for (int i = 0; i < 33; i++) {
                 turn(run, "heavy " + i, 10_000, 0);
             }
@@ -149,15 +149,15 @@ class EntityTimersTest {
     }
 
     @Test
-    void anEntityIsGreetedWhenItWakesOnTheLeader() {
-        play(run -> {
+    void anEntityActivatedOnTheLeaderGetsRecoveryCompletedOnce() {
+        simulate(run -> {
             turn(run, "anna", Long.MAX_VALUE, 0);
             assertEquals(1, look(run, "anna").greetings());
             assertEquals(1, look(run, "anna").greetings());
         });
     }
 
-    private static EntityCommand<Command> drawn(SeededRandom random, ActorRef<Object> replyTo) {
+    private static EntityCommand<Command> randomCommand(SeededRandom random, ActorRef<Object> replyTo) {
         long untilMillis = random.between(1, 6_000);
         Command command = random.chance(0.2)
                 ? new Sandglass.Replace(untilMillis, replyTo.narrow())
@@ -165,11 +165,11 @@ class EntityTimersTest {
         return new ShardingEnvelope<>("glass " + random.between(1, 4), command);
     }
 
-    /** The event handler fails on a ring that nothing has asked for, and with it the run. */
+    /** If an undeclared timer fires, the event handler throws and the run fails. */
     private static TestKitReport search(long lastSeed) {
         return glasses()
                 .clients(3)
-                .commands(10, EntityTimersTest::drawn)
+                .commands(10, EntityTimersTest::randomCommand)
                 .faults(Faults.random())
                 .withoutExamination()
                 .seeds(1, lastSeed)
@@ -177,7 +177,7 @@ class EntityTimersTest {
     }
 
     @Test
-    void noneRingsThatIsNotAskedForWhateverGoesWrong() {
+    void noUndeclaredTimerFiresUnderFaults() {
         TestKitReport report = search(6);
 
         assertTrue(report.answeredCount() > 6 * 15, report::toString);
@@ -185,7 +185,7 @@ class EntityTimersTest {
 
     @Tag("long")
     @Test
-    void noneRingsThatIsNotAskedForInManyRuns() {
+    void noUndeclaredTimerFiresInManyRuns() {
         TestKitReport report = search(200);
 
         assertTrue(report.answeredCount() > 200 * 15, report::toString);

@@ -11,7 +11,7 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** Money of one owner, with all that an entity can do. */
+/** An entity that holds one owner's money and uses every entity feature. */
 class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.Coins> implements Deletable<Purse.Coins> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Purse");
 
@@ -35,7 +35,7 @@ class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.Coins> 
 
     record Rest() implements Command {}
 
-    /** Burns it and begins another one. */
+    /** Deletes the purse and starts a new one. */
     record Change(long amount, ActorRef<Long> replyTo) implements Command {}
 
     record Lose() implements Command {}
@@ -46,13 +46,13 @@ class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.Coins> 
 
     record Burnt() implements Event {}
 
-    /** Its handler is wrong. */
+    /** Its event handler returns null. */
     record Lost() implements Event {}
 
-    /** @param owner whose events these are: nobody else's id may ever be here */
+    /** @param owner the entity id, which detects a state that reaches the wrong entity */
     record Coins(String owner, long amount, boolean isBurnt) implements KryoSerializable {}
 
-    /** Of all purses that have changed by a command, as their effects saw them. */
+    /** The states that the {@code thenRun} callbacks of all purses have seen. */
     static final List<Coins> SEEN = new CopyOnWriteArrayList<>();
 
     private final String owner;

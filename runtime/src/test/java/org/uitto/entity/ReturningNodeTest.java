@@ -20,11 +20,14 @@ import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.replicated.Consistency;
 
-/** A node that is no member of the first group of a type may be of the others: it must run them whatever its settings say and whoever is up. */
+/**
+ * A node that is not a member of a type's first group may be a member of its other groups. It must run them regardless
+ * of its settings and of which nodes are up.
+ */
 @Tag("thorough")
 @Timeout(180)
 class ReturningNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int GROUPS = 3;
 
     @TempDir
@@ -56,35 +59,35 @@ class ReturningNodeTest {
     }
 
     private void awaitAllGroupsOn(String node) {
-        while (Raft.get(cluster.system(node)).groups().size() < GROUPS) { // Until the test's time is over.
+        while (Raft.get(cluster.system(node)).groups().size() < GROUPS) { // Bounded by the test timeout.
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
 
     @Test
-    void whoeverNeverWasInTheFirstGroupRunsTheOthers() throws Exception {
+    void aNodeOutsideTheFirstGroupRunsTheOthers() throws Exception {
         List.of("a", "b", "c").forEach(node -> start(node, ""));
         EntityRef<Purse.Command> purse =
                 ClusterSharding.get(cluster.system("a")).entityRefFor(Purse.KEY, "owner");
-        purse.<Long>ask(replyTo -> new Purse.Put(7, replyTo), PATIENCE)
+        purse.<Long>ask(replyTo -> new Purse.Put(7, replyTo), TIMEOUT)
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
         String all = Stream.of("a", "b", "c", "d")
                 .map(node -> node + " = \"" + cluster.contact(node) + "\"")
                 .collect(Collectors.joining(", ", "uitto.members { ", " }"));
 
-        start("d", all); // As if it had been brought up to date.
+        start("d", all); // As if its settings had been updated.
         awaitAllGroupsOn("d");
 
         long seen = ClusterSharding.get(cluster.system("d"))
                 .entityRefFor(Purse.KEY, "owner")
-                .<Long>read(Consistency.local(), Purse.Look::new, PATIENCE)
+                .<Long>read(Consistency.local(), Purse.Look::new, TIMEOUT)
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
         assertEquals(7, seen);
 
         List.of("a", "b", "c", "d").forEach(cluster::stop);
-        start("d", ""); // Nobody is there whom it could ask.
+        start("d", ""); // No other node is running that it could ask.
         awaitAllGroupsOn("d");
     }
 }

@@ -16,8 +16,9 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 
 /**
- * Runs out once, and ticks meanwhile if it is to; counts both. One whose id begins with "stuck" fails whenever it runs out; what happens
- * then to one that begins with "heavy" is too long for the log.
+ * An entity with a deadline timer and an optional periodic timer, which counts how often each has fired. At the
+ * deadline, an entity whose id starts with "stuck" throws, and one whose id starts with "heavy" persists an event that
+ * is too large for the log.
  */
 final class Sandglass extends ReplicatedBehavior<Sandglass.Command, Sandglass.Event, Sandglass.Sand>
         implements Deletable<Sandglass.Sand> {
@@ -34,13 +35,13 @@ final class Sandglass extends ReplicatedBehavior<Sandglass.Command, Sandglass.Ev
     sealed interface Command extends KryoSerializable {}
 
     /**
-     * Has it run out at a time, and tick until then.
+     * Sets the deadline, and the tick interval until then.
      *
-     * @param everyMillis 0 for one that does not tick
+     * @param everyMillis 0 for no ticks
      */
     record Turn(long untilMillis, long everyMillis, ActorRef<Sand> replyTo) implements Command {}
 
-    /** Breaks it, and has another one in its place run out at a time. */
+    /** Deletes the entity and recreates it with a new deadline. */
     record Replace(long untilMillis, ActorRef<Sand> replyTo) implements Command {}
 
     record Tick() implements Command {}
@@ -59,7 +60,7 @@ final class Sandglass extends ReplicatedBehavior<Sandglass.Command, Sandglass.Ev
 
     record Burst(String noise) implements Event {}
 
-    /** @param untilMillis 0 if it has run out */
+    /** @param untilMillis 0 once the deadline has fired */
     record Sand(long untilMillis, long everyMillis, int ticks, int ends, int greetings) implements KryoSerializable {}
 
     private final String id;

@@ -48,11 +48,11 @@ import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicatedFlow;
 import org.uitto.replicated.SnapshotOutcome;
 
-/** A type in three groups, on nodes that are started again with other numbers. */
+/** Tests an entity type in three groups, on nodes that are restarted with different group counts. */
 @Tag("thorough")
 @Timeout(300)
 class SpreadEntitiesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final List<String> GROUPS = List.of("entities-Purse", "entities2-Purse", "entities3-Purse");
     private static final int OWNERS = 60;
@@ -95,7 +95,7 @@ class SpreadEntitiesTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) { // Until the test's time is over.
+        while (!condition.getAsBoolean()) { // Bounded by the test timeout.
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
@@ -123,13 +123,13 @@ class SpreadEntitiesTest {
     private static long put(ActorSystem<?> system, String owner, long amount) throws Exception {
         return joined(ClusterSharding.get(system)
                 .entityRefFor(Purse.KEY, owner)
-                .<Long>ask(replyTo -> new Purse.Put(amount, replyTo), PATIENCE));
+                .<Long>ask(replyTo -> new Purse.Put(amount, replyTo), TIMEOUT));
     }
 
-    /** Who leads each group, as far as that is known. */
+    /** Returns the known leader of each group. */
     private Map<String, NodeId> leaders() throws Exception {
         Map<String, NodeId> leaders = new HashMap<>();
-        for (var replica : joined(Raft.get(cluster.system("a")).operations().statuses(PATIENCE))
+        for (var replica : joined(Raft.get(cluster.system("a")).operations().statuses(TIMEOUT))
                 .groups()) {
             replica.group()
                     .leader()
@@ -139,19 +139,19 @@ class SpreadEntitiesTest {
     }
 
     @Test
-    void entitiesAreReachedInAllGroupsAndStayWhereTheyAreWhateverIsSetLater() throws Exception {
+    void entitiesStayInTheirGroupsWhenTheSettingChanges() throws Exception {
         NODES.forEach(node -> start(node, 3));
-        ActorSystem<Void> client = cluster.startClient("client"); // Knows of no number.
+        ActorSystem<Void> client = cluster.startClient("client"); // Has no group count configured.
         List<CompletionStage<Long>> replies = new ArrayList<>();
-        for (int i = 0; i < OWNERS; i++) { // Held back, and then in this order.
+        for (int i = 0; i < OWNERS; i++) { // Buffered, and then delivered in this order.
             EntityRef<Purse.Command> owner = ClusterSharding.get(client).entityRefFor(Purse.KEY, owner(i));
             owner.tell(new Purse.Put(1, client.ignoreRef()));
-            replies.add(owner.ask(replyTo -> new Purse.Put(1, replyTo), PATIENCE));
+            replies.add(owner.ask(replyTo -> new Purse.Put(1, replyTo), TIMEOUT));
         }
         for (CompletionStage<Long> reply : replies) {
             assertEquals(2L, joined(reply));
         }
-        assertEquals(GROUPS, namesOf(joined(ClusterSharding.get(client).groups(Purse.KEY, PATIENCE))));
+        assertEquals(GROUPS, namesOf(joined(ClusterSharding.get(client).groups(Purse.KEY, TIMEOUT))));
         NODES.forEach(node -> assertEquals(GROUPS, hostedBy(node)));
         assertAllReadable(client);
         assertAllStreamed(client);
@@ -160,7 +160,7 @@ class SpreadEntitiesTest {
         }
         for (String group : GROUPS) { // Some are read from snapshots, some from the log.
             SnapshotOutcome taken = joined(
-                    Raft.get(cluster.system("a")).operations().takeSnapshot(group, cluster.contact("a"), PATIENCE));
+                    Raft.get(cluster.system("a")).operations().takeSnapshot(group, cluster.contact("a"), TIMEOUT));
             assertEquals(SnapshotOutcome.Result.TAKEN, taken.result(), taken::toString);
         }
         assertEquals(List.of(), List.copyOf(messages));
@@ -174,7 +174,7 @@ class SpreadEntitiesTest {
             assertEquals(3L, put(cluster.system(NODES.get(i % 3)), owner(i), 1));
         }
         NODES.forEach(node -> await(() -> hostedBy(node).equals(GROUPS)));
-        assertEquals(OWNERS, joined(ClusterSharding.get(client).count(Purse.KEY, PATIENCE)));
+        assertEquals(OWNERS, joined(ClusterSharding.get(client).count(Purse.KEY, TIMEOUT)));
         assertEquals(1, refusalsOf("entity type Purse cannot be changed to 1 group. It has 3 groups"));
         assertEquals(1, refusalsOf("entity type Purse cannot be changed to 8 groups. It has 3 groups"));
         assertEquals(2, refusalsOf("cannot be changed to"));
@@ -190,30 +190,30 @@ class SpreadEntitiesTest {
 
     private static void assertAllReadable(ActorSystem<?> system) throws Exception {
         ClusterSharding sharding = ClusterSharding.get(system);
-        ReadToken token = joined(sharding.token(Purse.KEY, PATIENCE));
+        ReadToken token = joined(sharding.token(Purse.KEY, TIMEOUT));
         assertEquals(token, ReadToken.parse(token.toString()));
         for (Consistency consistency :
                 List.of(Consistency.linearizable(), Consistency.lease(), Consistency.after(token))) {
             for (int i = 0; i < 10; i++) {
                 EntityRef<Purse.Command> owner = sharding.entityRefFor(Purse.KEY, owner(i));
-                assertEquals(2L, joined(owner.<Long>read(consistency, Purse.Look::new, PATIENCE)));
+                assertEquals(2L, joined(owner.<Long>read(consistency, Purse.Look::new, TIMEOUT)));
             }
         }
-        assertEquals(OWNERS, joined(sharding.count(Purse.KEY, PATIENCE)));
+        assertEquals(OWNERS, joined(sharding.count(Purse.KEY, TIMEOUT)));
         for (int limit : List.of(1, 7, OWNERS, 1_000)) {
             assertListed(sharding, limit);
         }
         EntityRef<Purse.Command> brief = sharding.entityRefFor(Purse.KEY, "brief");
-        assertEquals(1L, joined(brief.<Long>ask(replyTo -> new Purse.Put(1, replyTo), PATIENCE)));
-        assertTrue(joined(brief.delete(PATIENCE)));
-        assertEquals(OWNERS, joined(sharding.count(Purse.KEY, PATIENCE)));
+        assertEquals(1L, joined(brief.<Long>ask(replyTo -> new Purse.Put(1, replyTo), TIMEOUT)));
+        assertTrue(joined(brief.delete(TIMEOUT)));
+        assertEquals(OWNERS, joined(sharding.count(Purse.KEY, TIMEOUT)));
     }
 
     private static void assertListed(ClusterSharding sharding, int limit) throws Exception {
         List<String> listed = new ArrayList<>();
         Optional<String> next = Optional.empty();
         do {
-            EntityPage page = joined(sharding.entityIds(Purse.KEY, next, limit, PATIENCE));
+            EntityPage page = joined(sharding.entityIds(Purse.KEY, next, limit, TIMEOUT));
             assertTrue(page.entityIds().size() == limit || page.next().isEmpty());
             listed.addAll(page.entityIds());
             next = page.next();
@@ -231,7 +231,7 @@ class SpreadEntitiesTest {
                 .via(ReplicatedFlow.<Integer, ShardingEnvelope<Purse.Command>, Long>ask(
                         host,
                         OWNERS,
-                        PATIENCE,
+                        TIMEOUT,
                         (number, replyTo) -> new ShardingEnvelope<>(owner(number), new Purse.Look(replyTo))))
                 .runWith(Sink.seq(), system));
         assertEquals(OWNERS, looks.stream().filter(amount -> amount == 2).count());
@@ -267,7 +267,7 @@ class SpreadEntitiesTest {
     }
 
     @Test
-    void nodesThatBeginWithDifferentNumbersAgreeOnOne() throws Exception {
+    void nodesWithDifferentGroupCountsAgreeOnOne() throws Exception {
         start("a", 1);
         start("b", 2);
         start("c", 3);
@@ -275,10 +275,10 @@ class SpreadEntitiesTest {
             assertEquals(1L, put(cluster.system(NODES.get(i % 3)), owner(i), 1));
         }
 
-        int groups = joined(ClusterSharding.get(cluster.system("a")).groups(Purse.KEY, PATIENCE))
+        int groups = joined(ClusterSharding.get(cluster.system("a")).groups(Purse.KEY, TIMEOUT))
                 .size();
         NODES.forEach(node -> await(() -> hostedBy(node).equals(GROUPS.subList(0, groups))));
         await(() -> refusalsOf("It has " + groups + " group") == 2);
-        assertEquals(OWNERS, joined(ClusterSharding.get(cluster.system("c")).count(Purse.KEY, PATIENCE)));
+        assertEquals(OWNERS, joined(ClusterSharding.get(cluster.system("c")).count(Purse.KEY, TIMEOUT)));
     }
 }

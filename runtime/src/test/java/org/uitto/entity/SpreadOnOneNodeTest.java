@@ -16,10 +16,10 @@ import org.uitto.Raft;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 
-/** A type in three groups, all of which one node has alone. */
+/** Tests an entity type in three groups, all on a single node. */
 @Timeout(120)
 class SpreadOnOneNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder = Path.of("");
@@ -36,24 +36,24 @@ class SpreadOnOneNodeTest {
     private static boolean isReady(ActorSystem<Void> node) {
         return Raft.get(node)
                 .operations()
-                .readiness(PATIENCE)
+                .readiness(TIMEOUT)
                 .toCompletableFuture()
                 .join()
                 .isReady();
     }
 
     @Test
-    void aNodeThatWasStartedAgainIsReadyWithAllGroupsOfATypeAndNotBefore() {
+    void aRestartedNodeIsReadyOnlyWithAllGroups() {
         try (LoopbackCluster cluster = new LoopbackCluster(Purse.REGISTRATIONS, "a")) {
             ActorSystem<Void> first = start(cluster);
-            while (Raft.get(first).groups().size() < 3) { // Until the test's time is over.
+            while (Raft.get(first).groups().size() < 3) { // Bounded by the test timeout.
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
             }
             cluster.stop("a");
 
             ActorSystem<Void> again = start(cluster);
             while (!isReady(again)) {
-                Thread.onSpinWait(); // To see the first yes.
+                Thread.onSpinWait(); // Spins to catch the first moment of readiness.
             }
 
             assertEquals(3, Raft.get(again).groups().size());
@@ -61,13 +61,13 @@ class SpreadOnOneNodeTest {
     }
 
     @Test
-    void theFirstQuestionFailsWithTheReasonItselfLikeEachThatFollows() {
+    void firstAndLaterRequestsFailWithTheUnwrappedCause() {
         try (LoopbackCluster cluster = new LoopbackCluster(Purse.REGISTRATIONS, "a")) {
             EntityRef<Purse.Command> anna = ClusterSharding.get(start(cluster)).entityRefFor(Purse.KEY, "anna");
 
             for (int i = 0; i < 2; i++) {
                 Throwable failure = anna.<Long>read(
-                                Consistency.linearizable(), replyTo -> new Purse.Put(1, replyTo), PATIENCE)
+                                Consistency.linearizable(), replyTo -> new Purse.Put(1, replyTo), TIMEOUT)
                         .handle((reply, reason) -> reason)
                         .toCompletableFuture()
                         .join();

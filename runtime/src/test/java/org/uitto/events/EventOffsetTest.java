@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EventOffsetTest {
     @Test
-    void standsInOrderAndIsReadBack() {
+    void sortsAndRoundTripsAsText() {
         List<String> inOrder = List.of("0", "7.1", "7.2", "7", "8.1", "8", "10");
 
         assertEquals(
@@ -25,7 +25,7 @@ class EventOffsetTest {
     }
 
     @Test
-    void saysHowFarSeveralGroupsWereRead() {
+    void encodesTheOffsetsOfSeveralGroups() {
         EventOffset offset = new EventOffset(7, 2)
                 .withGroups(List.of(new EventOffset(4711, 0), new EventOffset(7, 2), EventOffset.NONE));
 
@@ -53,7 +53,7 @@ class EventOffsetTest {
                 "7:1:2",
                 "7/1"
             })
-    void refusesWhatIsNone(String text) {
+    void rejectsMalformedText(String text) {
         assertThrows(IllegalArgumentException.class, () -> EventOffset.parse(text));
     }
 }

@@ -32,10 +32,10 @@ import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.replicated.SnapshotOutcome;
 
-/** Events of a replicated actor over Artery, with logs on disks that are compacted as often as can be. */
+/** Tests event streams over Artery, with logs on disk that are compacted as aggressively as possible. */
 @Timeout(180)
 class EventsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final String NAME = "count";
 
@@ -73,7 +73,7 @@ class EventsTest {
         return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
-    /** Has each of {@code values} added, one after the other. */
+    /** Sends increments by each amount from {@code first} to {@code last}, and waits for the replies. */
     private void add(String node, long first, long last) throws Exception {
         ActorSystem<Void> system = cluster.system(node);
         ActorRef<Counter.Command> counter = Raft.get(system).ref(Counter.Command.class, NAME);
@@ -81,7 +81,7 @@ class EventsTest {
         for (long value = first; value <= last; value++) {
             long by = value;
             replies.add(AskPattern.<Counter.Command, Long>ask(
-                    counter, replyTo -> new Counter.Increment(by, replyTo), PATIENCE, system.scheduler()));
+                    counter, replyTo -> new Counter.Increment(by, replyTo), TIMEOUT, system.scheduler()));
         }
         for (CompletionStage<Long> reply : replies) {
             joined(reply);
@@ -89,11 +89,14 @@ class EventsTest {
     }
 
     private long appliedBy(String node) throws Exception {
-        return joined(Raft.get(cluster.system(node)).operations().status(NAME, cluster.contact(node), PATIENCE))
+        return joined(Raft.get(cluster.system(node)).operations().status(NAME, cluster.contact(node), TIMEOUT))
                 .appliedIndex();
     }
 
-    /** A follower has the last events later than whoever was answered, and is waited for. */
+    /**
+     * Waits for {@code node} to catch up first, because a follower applies the last events after the caller has its
+     * reply.
+     */
     private void compact(String node) throws Exception {
         long written = 0;
         for (String each : NODES) {
@@ -103,7 +106,7 @@ class EventsTest {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
         SnapshotOutcome outcome =
-                joined(Raft.get(cluster.system(node)).operations().takeSnapshot(NAME, cluster.contact(node), PATIENCE));
+                joined(Raft.get(cluster.system(node)).operations().takeSnapshot(NAME, cluster.contact(node), TIMEOUT));
         assertEquals(SnapshotOutcome.Result.TAKEN, outcome.result(), outcome::toString);
     }
 
@@ -123,7 +126,7 @@ class EventsTest {
 
     @Test
     @Tag("thorough")
-    void eventsThatAreKeptAreThereWhateverBecomesOfTheLog() throws Exception {
+    void retainedEventsSurviveCompactionAndRestarts() throws Exception {
         NODES.forEach(node -> start(node, "all"));
         SinkQueueWithCancel<EventEnvelope<Incremented>> live = Events.of(cluster.system("b"))
                 .events(Incremented.class, NAME, EventOffset.NONE)
@@ -158,7 +161,7 @@ class EventsTest {
     }
 
     @Test
-    void saysWhichEventsAreLeftWhenTheyGoWithTheLog() throws Exception {
+    void reportsTheOldestAvailableOffsetAfterCompaction() throws Exception {
         NODES.forEach(node -> start(node, "log"));
         add("a", 1, 50);
         assertEquals(
@@ -167,7 +170,7 @@ class EventsTest {
         long reached = 0;
         for (String node : NODES) {
             compact(node);
-            reached = Math.max(reached, appliedBy(node)); // Behind the last event, if a leader was elected since.
+            reached = Math.max(reached, appliedBy(node)); // After the last event, if a leader was elected since.
         }
         EventOffset last = new EventOffset(reached, 0);
         add("a", 51, 60);
@@ -193,7 +196,7 @@ class EventsTest {
     @Test
     @Tag("thorough")
     void theLastEventsStayInTheLogThroughSnapshotsAndRestarts() throws Exception {
-        for (long start = 0; start < 3; start++) { // Each has a leader of its own.
+        for (long start = 0; start < 3; start++) { // Each start elects a new leader.
             NODES.forEach(node -> start(node, "log", "1 MiB"));
             add("a", 10 * start + 1, 10 * start + 10);
             for (String node : NODES) {

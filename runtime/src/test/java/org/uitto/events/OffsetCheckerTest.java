@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.Lineage;
 
-/** Offsets against the history that a stream's pages come from. */
+/** Tests the validation of offsets against the history that a stream's pages come from. */
 class OffsetCheckerTest {
     private static OffsetChecker after(String offset) {
         return new OffsetChecker("group", EventOffset.parse(offset));
@@ -29,24 +29,24 @@ class OffsetCheckerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "100:111", "100", "160", "160.2:222"})
-    void acceptsWhatMayBeInTheHistory(String offset) {
+    void acceptsAnOffsetThatMayBeInTheHistory(String offset) {
         assertEquals(200, after(offset).enter(RESTORED, 200));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"101:111", "90000:111", "101", "150"})
-    void refusesWhatTheRestoreHasCut(String offset) {
+    void refusesAnOffsetLostInTheRestore(String offset) {
         assertEquals(Optional.of("100:111"), lastShared(after(offset), RESTORED));
     }
 
     @Test
-    void refusesAnOffsetOfAHistoryThatIsNoAncestor() {
+    void refusesAnOffsetOfAnUnrelatedHistory() {
         assertEquals(Optional.empty(), lastShared(after("5:111"), UNRELATED));
         assertEquals(Optional.empty(), lastShared(after("160:222"), RESTORED_AGAIN));
     }
 
     @Test
-    void aRunningStreamKnowsWhereTwoRestoresPart() {
+    void aRunningStreamFindsWhereTwoRestoresDiverge() {
         OffsetChecker checker = after("0");
         checker.enter(RESTORED, 1);
         assertEquals("160:222", checker.emitted(160, 0).toString());
@@ -55,7 +55,7 @@ class OffsetCheckerTest {
     }
 
     @Test
-    void aStreamThatPassedOnlyLostEntriesWithoutEventsGoesBack() {
+    void aStreamRewindsIfTheLostEntriesHadNoEvents() {
         OffsetChecker checker = after("0");
         checker.enter(ORIGINAL, 1);
         checker.emitted(90, 0);

@@ -32,16 +32,18 @@ import org.uitto.lease.LeaseReply.Held;
 import org.uitto.lease.LeaseReply.NotHeld;
 import org.uitto.lease.LeaseReply.Taken;
 
-/** How long a keeper relies on a lease, by a clock and timers that only the test moves; the test plays the registry. */
+/**
+ * Tests how long a keeper considers a lease valid. The test controls the clock and timers, and acts as the registry.
+ */
 class LeaseKeeperTest {
     private static final Duration RENEW_EVERY = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration VALIDITY = Duration.ofSeconds(15);
-    private static final Duration OPERATION_PATIENCE = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(60);
 
-    private final AtomicLong clockNanos = new AtomicLong(-7_000_000_000L); // Passes zero, and may as well overflow.
-    private final LeaseDeadline tenure = new LeaseDeadline();
+    private final AtomicLong clockNanos = new AtomicLong(-7_000_000_000L); // Crosses zero, as a nanosecond clock may.
+    private final LeaseDeadline deadline = new LeaseDeadline();
     private final BlockingQueue<Optional<Throwable>> losses = new LinkedBlockingQueue<>();
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config().withFallback(ConfigFactory.load()));
     private final TestProbe<LeaseCommand> registry = kit.createTestProbe();
@@ -53,10 +55,10 @@ class LeaseKeeperTest {
                 "lease",
                 "x",
                 9,
-                new LeaseTimeouts(RENEW_EVERY, TIMEOUT, VALIDITY, OPERATION_PATIENCE),
+                new LeaseTimeouts(RENEW_EVERY, TIMEOUT, VALIDITY, OPERATION_TIMEOUT),
                 registry.getRef(),
                 clockNanos::get,
-                tenure)));
+                deadline)));
     }
 
     @AfterEach
@@ -64,7 +66,7 @@ class LeaseKeeperTest {
         kit.shutdownTestKit();
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         clockNanos.addAndGet(time.toNanos());
         ManualTime.get(kit.system()).timePasses(time);
     }
@@ -81,172 +83,174 @@ class LeaseKeeperTest {
         return outcome;
     }
 
-    private <T extends LeaseCommand> T asked(Class<T> type) {
-        return registry.expectMessageClass(type, PATIENCE);
+    private <T extends LeaseCommand> T expectRequest(Class<T> type) {
+        return registry.expectMessageClass(type, TEST_TIMEOUT);
     }
 
     private static boolean outcome(CompletableFuture<Boolean> of) throws Exception {
         return of.get(60, TimeUnit.SECONDS);
     }
 
-    private boolean has() {
-        return tenure.isValidAt(clockNanos.get());
+    private boolean isHeld() {
+        return deadline.isValidAt(clockNanos.get());
     }
 
     private void acquired() throws Exception {
         CompletableFuture<Boolean> outcome = acquire();
-        asked(Acquire.class).replyTo().tell(new Held());
+        expectRequest(Acquire.class).replyTo().tell(new Held());
         assertTrue(outcome(outcome));
     }
 
     private Optional<Throwable> loss() throws InterruptedException {
-        return Objects.requireNonNull(losses.poll(60, TimeUnit.SECONDS), "no loss was told");
+        return Objects.requireNonNull(losses.poll(60, TimeUnit.SECONDS), "no loss was reported");
     }
 
     @Test
-    void hasALeaseFromWhenItAskedAndNotFromWhenItWasAnswered() throws Exception {
+    void validityStartsAtTheRequestNotTheReply() throws Exception {
         CompletableFuture<Boolean> outcome = acquire();
-        Acquire question = asked(Acquire.class);
-        assertEquals(new LeaseOwner("x", 9, 1), question.claim());
-        assertEquals(TIMEOUT, question.timeout());
+        Acquire request = expectRequest(Acquire.class);
+        assertEquals(new LeaseOwner("x", 9, 1), request.claim());
+        assertEquals(TIMEOUT, request.timeout());
         clockNanos.addAndGet(Duration.ofSeconds(4).toNanos());
-        question.replyTo().tell(new Held());
+        request.replyTo().tell(new Held());
         assertTrue(outcome(outcome));
 
         clockNanos.addAndGet(VALIDITY.minusSeconds(4).minusNanos(1).toNanos());
-        assertTrue(has());
+        assertTrue(isHeld());
         clockNanos.addAndGet(1);
-        assertFalse(has(), "before anything has been told");
+        assertFalse(isHeld(), "expired before any loss is reported");
     }
 
     @Test
-    void tellsOfTheLossWhenNothingIsAnsweredForTheTimeOfValidity() throws Exception {
+    void reportsTheLossWhenRenewalsTimeOut() throws Exception {
         acquired();
-        pass(RENEW_EVERY);
-        asked(Renew.class);
-        pass(VALIDITY.minus(RENEW_EVERY).minusMillis(1));
-        assertTrue(has());
+        advance(RENEW_EVERY);
+        expectRequest(Renew.class);
+        advance(VALIDITY.minus(RENEW_EVERY).minusMillis(1));
+        assertTrue(isHeld());
         assertEquals(0, losses.size());
 
-        pass(Duration.ofMillis(1));
+        advance(Duration.ofMillis(1));
 
         String reason = String.valueOf(loss().orElseThrow().getMessage());
         assertTrue(reason.contains("could not be renewed for 15 s") && reason.contains("in 5 s"), reason);
-        assertFalse(has());
-        pass(TIMEOUT);
-        assertEquals(0, losses.size(), "told once");
+        assertFalse(isHeld());
+        advance(TIMEOUT);
+        assertEquals(0, losses.size(), "reported only once");
     }
 
     @Test
-    void aRenewalThatIsAnsweredExtendsTheTenureFromWhenItWasSent() throws Exception {
+    void aRenewalExtendsTheLeaseFromItsSendTime() throws Exception {
         acquired();
-        pass(RENEW_EVERY);
-        Renew renewal = asked(Renew.class);
+        advance(RENEW_EVERY);
+        Renew renewal = expectRequest(Renew.class);
         assertEquals(new LeaseOwner("x", 9, 1), renewal.claim());
         long sentNanos = clockNanos.get();
-        pass(Duration.ofSeconds(1));
+        advance(Duration.ofSeconds(1));
         renewal.replyTo().tell(new Held());
 
-        registry.awaitAssert(PATIENCE, () -> {
+        registry.awaitAssert(TEST_TIMEOUT, () -> {
             assertEquals(
-                    sentNanos + VALIDITY.toNanos(), tenure.held().orElseThrow().untilNanos());
+                    sentNanos + VALIDITY.toNanos(),
+                    deadline.held().orElseThrow().untilNanos());
             return 0;
         });
-        pass(VALIDITY.minusSeconds(1).minusMillis(1));
-        assertTrue(has());
-        pass(Duration.ofMillis(1));
+        advance(VALIDITY.minusSeconds(1).minusMillis(1));
+        assertTrue(isHeld());
+        advance(Duration.ofMillis(1));
         loss();
     }
 
     @Test
-    void tellsOfTheLossAtOnceWhenSomeoneElseHasTheLease() throws Exception {
+    void reportsTheLossImmediatelyWhenARenewalIsRefused() throws Exception {
         acquired();
-        pass(RENEW_EVERY);
+        advance(RENEW_EVERY);
 
-        asked(Renew.class).replyTo().tell(new NotHeld());
+        expectRequest(Renew.class).replyTo().tell(new NotHeld());
 
         assertEquals(Optional.empty(), loss());
-        assertFalse(has());
+        assertFalse(isHeld());
     }
 
     @Test
-    void doesNotGetWhatBelongsToSomeoneElse() throws Exception {
+    void doesNotAcquireALeaseHeldByAnotherOwner() throws Exception {
         CompletableFuture<Boolean> outcome = acquire();
 
-        asked(Acquire.class).replyTo().tell(new Taken("y"));
+        expectRequest(Acquire.class).replyTo().tell(new Taken("y"));
 
         assertFalse(outcome(outcome));
-        assertFalse(has());
-        assertTrue(outcome(release()), "nothing to give back");
-        pass(RENEW_EVERY);
+        assertFalse(isHeld());
+        assertTrue(outcome(release()), "nothing to release");
+        advance(RENEW_EVERY);
         registry.expectNoMessage(Duration.ofMillis(50));
     }
 
     @Test
-    void anAcquisitionThatIsNotAnsweredInTimeSaysWhatToDo() {
+    void anAcquisitionTimeoutNamesTheRemedy() {
         CompletableFuture<Boolean> outcome = acquire();
-        asked(Acquire.class);
-        pass(OPERATION_PATIENCE.plusMillis(1));
+        expectRequest(Acquire.class);
+        advance(OPERATION_TIMEOUT.plusMillis(1));
 
         ExecutionException failure = assertThrows(ExecutionException.class, () -> outcome(outcome));
 
-        String said = String.valueOf(assertInstanceOf(LeaseTimeoutException.class, failure.getCause())
+        String message = String.valueOf(assertInstanceOf(LeaseTimeoutException.class, failure.getCause())
                 .getMessage());
-        assertTrue(said.contains("could not be acquired for x within 5 s"), said);
-        assertTrue(said.contains("uitto.members"), said);
+        assertTrue(message.contains("could not be acquired for x within 5 s"), message);
+        assertTrue(message.contains("uitto.members"), message);
     }
 
     @Test
-    void anAnswerThatComesAfterItsTimeIsNotReliedOn() throws Exception {
+    void ignoresAGrantThatHasAlreadyExpired() throws Exception {
         CompletableFuture<Boolean> outcome = acquire();
-        Acquire question = asked(Acquire.class);
-        clockNanos.addAndGet(VALIDITY.toNanos()); // As when this process was stopped for a while.
+        Acquire request = expectRequest(Acquire.class);
+        clockNanos.addAndGet(VALIDITY.toNanos()); // As if this process had been paused.
 
-        question.replyTo().tell(new Held());
+        request.replyTo().tell(new Held());
 
         assertThrows(ExecutionException.class, () -> outcome(outcome));
-        assertFalse(has());
+        assertFalse(isHeld());
         CompletableFuture<Boolean> released = release();
-        assertEquals(new LeaseOwner("x", 9, 1), asked(Release.class).claim(), "the registry believes that it has it");
+        assertEquals(
+                new LeaseOwner("x", 9, 1), expectRequest(Release.class).claim(), "the registry considers it the owner");
         assertFalse(released.isDone());
     }
 
     @Test
-    void whatMayHaveBeenAcquiredIsGivenBack() throws Exception {
+    void releasesALeaseWhoseAcquisitionTimedOut() throws Exception {
         CompletableFuture<Boolean> outcome = acquire();
         CompletableFuture<Boolean> released = release();
-        asked(Acquire.class);
-        pass(OPERATION_PATIENCE.plusMillis(1));
+        expectRequest(Acquire.class);
+        advance(OPERATION_TIMEOUT.plusMillis(1));
         assertThrows(ExecutionException.class, () -> outcome(outcome));
 
-        Release question = asked(Release.class);
-        assertEquals(new LeaseOwner("x", 9, 1), question.claim());
-        question.replyTo().tell(new NotHeld());
+        Release request = expectRequest(Release.class);
+        assertEquals(new LeaseOwner("x", 9, 1), request.claim());
+        request.replyTo().tell(new NotHeld());
 
         assertTrue(outcome(released));
         CompletableFuture<Boolean> again = acquire();
-        Acquire second = asked(Acquire.class);
+        Acquire second = expectRequest(Acquire.class);
         assertEquals(new LeaseOwner("x", 9, 2), second.claim());
         second.replyTo().tell(new Held());
         assertTrue(outcome(again));
     }
 
     @Test
-    void doesNotRelyOnALeaseThatItGivesBack() throws Exception {
+    void aLeaseIsInvalidOnceItsReleaseStarts() throws Exception {
         acquired();
 
         CompletableFuture<Boolean> released = release();
-        Release question = asked(Release.class);
+        Release request = expectRequest(Release.class);
 
-        assertFalse(has(), "before it is given back");
-        question.replyTo().tell(new NotHeld());
+        assertFalse(isHeld(), "invalid before the release completes");
+        request.replyTo().tell(new NotHeld());
         assertTrue(outcome(released));
-        pass(TIMEOUT);
-        assertEquals(0, losses.size(), "given back, not lost");
+        advance(TIMEOUT);
+        assertEquals(0, losses.size(), "released, not lost");
     }
 
     @Test
-    void acquiringWhatItHasAsksNobody() throws Exception {
+    void acquiringAHeldLeaseSendsNoRequest() throws Exception {
         acquired();
         BlockingQueue<Optional<Throwable>> others = new LinkedBlockingQueue<>();
         CompletableFuture<Boolean> again = new CompletableFuture<>();
@@ -255,42 +259,42 @@ class LeaseKeeperTest {
 
         assertTrue(outcome(again));
         registry.expectNoMessage(Duration.ofMillis(50));
-        pass(VALIDITY);
-        assertTrue(others.poll(60, TimeUnit.SECONDS) != null, "the callback of the last one counts");
+        advance(VALIDITY);
+        assertTrue(others.poll(60, TimeUnit.SECONDS) != null, "the most recent callback is used");
         assertEquals(0, losses.size());
     }
 
     @Test
-    void aLossIsToldBeforeTheLeaseIsHadAgain() throws Exception {
+    void reportsTheLossBeforeReacquiring() throws Exception {
         acquired();
         clockNanos.addAndGet(VALIDITY.toNanos()); // The timer has not fired yet.
 
         CompletableFuture<Boolean> again = acquire();
-        Acquire question = asked(Acquire.class);
+        Acquire request = expectRequest(Acquire.class);
 
         loss();
-        assertEquals(2, question.claim().attempt());
-        question.replyTo().tell(new Held());
+        assertEquals(2, request.claim().attempt());
+        request.replyTo().tell(new Held());
         assertTrue(outcome(again));
-        assertTrue(has());
+        assertTrue(isHeld());
     }
 
     @Test
-    void aCallbackThatFailsHarmsNobody() throws Exception {
+    void survivesACallbackThatThrows() throws Exception {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         keeper.tell(new LeaseKeeper.Acquire(outcome, reason -> {
             throw new IllegalStateException("as asked");
         }));
-        asked(Acquire.class).replyTo().tell(new Held());
+        expectRequest(Acquire.class).replyTo().tell(new Held());
         outcome(outcome);
-        pass(RENEW_EVERY);
-        asked(Renew.class).replyTo().tell(new NotHeld());
-        registry.awaitAssert(PATIENCE, () -> {
-            assertFalse(has());
+        advance(RENEW_EVERY);
+        expectRequest(Renew.class).replyTo().tell(new NotHeld());
+        registry.awaitAssert(TEST_TIMEOUT, () -> {
+            assertFalse(isHeld());
             return 0;
         });
 
         acquired();
-        assertTrue(has());
+        assertTrue(isHeld());
     }
 }

@@ -32,10 +32,10 @@ import org.uitto.lease.LeaseReply.Taken;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.Lineages;
 
-/** Who gets a lease and when, by a clock that only the test moves and that all members read. */
+/** Tests which owner is granted a lease, and when. All members share a clock that the test controls. */
 class LeaseRegistryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(60);
     private static final LeaseOwner X = new LeaseOwner("x", 1, 1);
     private static final LeaseOwner Y = new LeaseOwner("y", 2, 1);
 
@@ -48,11 +48,11 @@ class LeaseRegistryTest {
 
     @BeforeEach
     void start() throws IOException {
-        on("a");
+        startCluster("a");
     }
 
-    /** On these members, of which the first is asked. */
-    private void on(String... nodes) throws IOException {
+    /** Starts the registry on these members. Requests go to the first. */
+    private void startCluster(String... nodes) throws IOException {
         cluster = new LoopbackCluster(
                 ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\""), nodes);
         for (String node : nodes) {
@@ -76,23 +76,23 @@ class LeaseRegistryTest {
     }
 
     private LeaseReply ask(Function<ActorRef<LeaseReply>, LeaseCommand> question) throws Exception {
-        CompletionStage<LeaseReply> reply = AskPattern.ask(registry, question::apply, PATIENCE, system.scheduler());
+        CompletionStage<LeaseReply> reply = AskPattern.ask(registry, question::apply, ASK_TIMEOUT, system.scheduler());
         return reply.toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
-    private LeaseReply acquire(LeaseOwner claim) throws Exception {
-        return ask(replyTo -> new Acquire("lease", claim, TIMEOUT, replyTo));
+    private LeaseReply acquire(LeaseOwner owner) throws Exception {
+        return ask(replyTo -> new Acquire("lease", owner, TIMEOUT, replyTo));
     }
 
-    private LeaseReply renew(LeaseOwner claim) throws Exception {
-        return ask(replyTo -> new Renew("lease", claim, replyTo));
+    private LeaseReply renew(LeaseOwner owner) throws Exception {
+        return ask(replyTo -> new Renew("lease", owner, replyTo));
     }
 
-    private LeaseReply release(LeaseOwner claim) throws Exception {
-        return ask(replyTo -> new Release("lease", claim, replyTo));
+    private LeaseReply release(LeaseOwner owner) throws Exception {
+        return ask(replyTo -> new Release("lease", owner, replyTo));
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         clockNanos.addAndGet(time.toNanos());
     }
 
@@ -106,24 +106,24 @@ class LeaseRegistryTest {
         if (byTimeOfDay) {
             timeOfDayMillis.addAndGet(TIMEOUT.toMillis());
         } else {
-            pass(TIMEOUT);
+            advance(TIMEOUT);
         }
 
         assertEquals(new Held(), acquire(Y));
     }
 
     @Test
-    void nobodyElseGetsALeaseBeforeItsTimeIsOver() throws Exception {
+    void grantsNoOtherOwnerBeforeTheLeaseExpires() throws Exception {
         assertEquals(new Held(), acquire(X));
-        assertEquals(new Held(), acquire(X), "asked twice");
-        pass(TIMEOUT.minusNanos(1));
+        assertEquals(new Held(), acquire(X), "acquiring is idempotent");
+        advance(TIMEOUT.minusNanos(1));
         assertEquals(new Taken("x"), acquire(Y));
-        assertEquals(new Held(), renew(X), "not over as long as nobody has taken it");
-        pass(TIMEOUT.minusNanos(1));
+        assertEquals(new Held(), renew(X), "renewable until another owner acquires it");
+        advance(TIMEOUT.minusNanos(1));
         assertEquals(new Taken("x"), acquire(Y));
         assertEquals(new NotHeld(), renew(Y));
 
-        pass(Duration.ofNanos(1));
+        advance(Duration.ofNanos(1));
 
         assertEquals(new Held(), acquire(Y));
         assertEquals(new NotHeld(), renew(X));
@@ -131,7 +131,7 @@ class LeaseRegistryTest {
     }
 
     @Test
-    void whatIsGivenBackIsAnybodysAtOnce() throws Exception {
+    void aReleasedLeaseIsAvailableImmediately() throws Exception {
         acquire(X);
         assertEquals(new NotHeld(), release(Y));
         assertEquals(new Taken("x"), acquire(Y));
@@ -143,7 +143,7 @@ class LeaseRegistryTest {
     }
 
     @Test
-    void whatIsSaidLateOfAnEarlierAttemptHasNoEffect() throws Exception {
+    void ignoresLateMessagesOfAnEarlierAttempt() throws Exception {
         LeaseOwner second = new LeaseOwner("x", 1, 2);
         acquire(X);
         assertEquals(new Held(), acquire(second));
@@ -156,12 +156,12 @@ class LeaseRegistryTest {
         assertEquals(
                 new NotHeld(),
                 release(new LeaseOwner("x", 1, 3)),
-                "a later attempt gives back what an earlier one has");
+                "a later attempt releases the grant of an earlier one");
         assertEquals(new NotHeld(), renew(second));
     }
 
     @Test
-    void anOwnerThatHasStartedAgainTakesItsLeaseOver() throws Exception {
+    void aRestartedOwnerTakesOverItsLease() throws Exception {
         LeaseOwner restarted = new LeaseOwner("x", 7, 1);
         acquire(X);
 
@@ -174,7 +174,7 @@ class LeaseRegistryTest {
     }
 
     @Test
-    void leasesKnowNothingOfEachOther() throws Exception {
+    void leasesAreIndependent() throws Exception {
         acquire(X);
 
         assertEquals(new Held(), ask(replyTo -> new Acquire("other", Y, TIMEOUT, replyTo)));
@@ -185,27 +185,27 @@ class LeaseRegistryTest {
     @Test
     void aNewLeaderCountsFromWhenItWasElected() throws Exception {
         cluster.close();
-        on("a", "b");
+        startCluster("a", "b");
         acquire(X);
-        pass(TIMEOUT.minusNanos(1));
+        advance(TIMEOUT.minusNanos(1));
 
         transferLeadership();
-        assertEquals(new NotHeld(), renew(Y)); // So the new leader has begun.
+        assertEquals(new NotHeld(), renew(Y)); // Ensures that the new leader has started.
 
-        pass(Duration.ofNanos(2));
+        advance(Duration.ofNanos(2));
         assertEquals(new Taken("x"), acquire(Y));
-        pass(TIMEOUT.minusNanos(2));
+        advance(TIMEOUT.minusNanos(2));
         assertEquals(new Held(), acquire(Y));
     }
 
-    /** On a busy machine the other node may be too late to take over, and is asked again. */
+    /** Retries, because on a busy machine the transfer may time out. */
     private void transferLeadership() throws Exception {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + ASK_TIMEOUT.toNanos();
         TransferOutcome outcome;
         do {
             outcome = Raft.get(system)
                     .operations()
-                    .transferLeadership("leases", Optional.empty(), PATIENCE)
+                    .transferLeadership("leases", Optional.empty(), ASK_TIMEOUT)
                     .toCompletableFuture()
                     .get(90, TimeUnit.SECONDS);
         } while (outcome.result() == TransferOutcome.Result.ABANDONED && System.nanoTime() - deadlineNanos < 0);

@@ -22,12 +22,12 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.Test;
 
-/** The settings in {@code docs/services/leases.md} work as they stand there. */
+/** The settings in {@code docs/services/leases.md} work as written. */
 class LeasesPageTest {
     private static final Pattern EXAMPLE = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);
 
     @Test
-    void whatThePageSetsIsInForce() throws Exception {
+    void theDocumentedSettingsTakeEffect() throws Exception {
         Config settings = ConfigFactory.parseString(examples() + """
                         pekko { actor.provider = cluster, cluster.jmx.enabled = off }
                         uitto.log.journal = "pekko.persistence.journal.inmem"
@@ -62,7 +62,7 @@ class LeasesPageTest {
         Lease lease = LeaseProvider.get(system).getLease("of " + block, block, "me");
         TimeoutSettings times = lease.getSettings().timeoutSettings();
 
-        PekkoLeaseTest.acquireInTheEnd(lease, reason -> {});
+        PekkoLeaseTest.acquireEventually(lease, reason -> {});
         assertTrue(lease.checkLease(), block);
         assertEquals(Duration.ofSeconds(timeoutSeconds), times.getHeartbeatTimeout(), block);
         assertEquals(Duration.ofSeconds(intervalSeconds), times.getHeartbeatInterval(), block);

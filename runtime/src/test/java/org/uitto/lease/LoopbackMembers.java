@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.LoopbackCluster;
 
-/** Members that have all been started. */
+/** A loopback cluster whose members are all started at once. */
 final class LoopbackMembers implements AutoCloseable {
     private final LoopbackCluster cluster;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.FutureConverters;
 
-/** What Pekko asks of a lease, through its own provider, on members that run the registry because their settings say so. */
+/** Tests Pekko's lease contract through {@code LeaseProvider}, on members whose settings start the registry. */
 class PekkoLeaseTest {
     private static final Config SETTINGS = ConfigFactory.parseString("""
             uitto.log.journal = "pekko.persistence.journal.inmem"
@@ -44,20 +44,20 @@ class PekkoLeaseTest {
     }
 
     @Test
-    void aLeaseBelongsToOneOwnerUntilItIsGivenBack() throws Exception {
+    void aLeaseHasOneOwnerUntilItIsReleased() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a", "b", "c")) {
             Lease onA = lease(members.system("a"), "x");
             Lease onB = lease(members.system("b"), "y");
             Lease outside = lease(members.startClient("client"), "z");
             assertFalse(onA.checkLease());
 
-            acquireInTheEnd(onA, reason -> {});
+            acquireEventually(onA, reason -> {});
             assertTrue(onA.checkLease());
-            assertTrue(outcome(onA.acquire()), "what it has it may acquire again");
+            assertTrue(outcome(onA.acquire()), "the owner may acquire it again");
             assertFalse(outcome(onB.acquire()));
             assertFalse(outcome(outside.acquire(reason -> {})));
             assertFalse(onB.checkLease());
-            assertTrue(outcome(onB.release()), "it does not have it afterwards");
+            assertTrue(outcome(onB.release()), "releasing succeeds for a non-owner");
             assertTrue(onA.checkLease());
 
             assertTrue(outcome(onA.release()));
@@ -77,7 +77,7 @@ class PekkoLeaseTest {
         try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a")) {
             Lease first = lease(members.system("a"), "x");
             Lease second = lease(members.startClient("client"), "y");
-            acquireInTheEnd(first, reason -> {});
+            acquireEventually(first, reason -> {});
             FencingToken earlier = token(first).orElseThrow();
             assertEquals(Optional.empty(), token(second));
 
@@ -92,7 +92,7 @@ class PekkoLeaseTest {
     }
 
     @Test
-    void servesScalaToo() throws Exception {
+    void supportsTheScalaApi() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a")) {
             org.apache.pekko.coordination.lease.scaladsl.Lease lease =
                     org.apache.pekko.coordination.lease.scaladsl.LeaseProvider.get(members.system("a"))
@@ -114,13 +114,13 @@ class PekkoLeaseTest {
     }
 
     @Test
-    void anOwnerThatReachesNoMajorityIsToldOfTheLossAndCanAcquireNothing() throws Exception {
+    void anOwnerWithoutAQuorumLosesTheLeaseAndCannotReacquire() throws Exception {
         Config impatient = ConfigFactory.parseString("uitto.lease.lease-operation-timeout = 1s")
                 .withFallback(SHORT_LIVED);
         try (LoopbackMembers members = new LoopbackMembers(impatient, "a", "b", "c")) {
             Lease lease = lease(members.system("a"), "x");
             CompletableFuture<Optional<Throwable>> loss = new CompletableFuture<>();
-            acquireInTheEnd(lease, loss::complete);
+            acquireEventually(lease, loss::complete);
 
             members.stop("b");
             members.stop("c");
@@ -134,8 +134,8 @@ class PekkoLeaseTest {
         }
     }
 
-    /** The group may have no leader yet, and what is granted too late does not count. */
-    static void acquireInTheEnd(Lease lease, Consumer<Optional<Throwable>> onLoss) throws Exception {
+    /** Retries, because the group may have no leader yet, and a grant that arrives too late is discarded. */
+    static void acquireEventually(Lease lease, Consumer<Optional<Throwable>> onLoss) throws Exception {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
         boolean isHeld = false;
         while (!isHeld) {
@@ -150,26 +150,26 @@ class PekkoLeaseTest {
 
     @Test
     @Tag("thorough")
-    void whatACrashedOwnerHadIsHadByAnotherInTheEnd() throws Exception {
+    void anotherOwnerEventuallyAcquiresACrashedOwnersLease() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(SHORT_LIVED, "a", "b", "c")) {
-            acquireInTheEnd(lease(members.startClient("client"), "x"), reason -> {});
+            acquireEventually(lease(members.startClient("client"), "x"), reason -> {});
 
             members.stop("client");
 
-            acquireInTheEnd(lease(members.system("a"), "y"), reason -> {});
+            acquireEventually(lease(members.system("a"), "y"), reason -> {});
         }
     }
 
     @Test
-    void timesThatDoNotGoTogetherAreRefused() throws Exception {
+    void rejectsInconsistentTimeouts() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(
                 ConfigFactory.parseString("uitto.lease.stop-margin = 1s").withFallback(SETTINGS), "a")) {
             ConfigurationException refused =
                     assertThrows(ConfigurationException.class, () -> lease(members.system("a"), "x"));
 
-            String said = String.valueOf(refused.getMessage());
-            assertTrue(said.startsWith("uitto.lease.stop-margin (String: 1): 1 s is less than 10 %"), said);
-            assertTrue(said.contains("at least 12 s"), said);
+            String message = String.valueOf(refused.getMessage());
+            assertTrue(message.startsWith("uitto.lease.stop-margin (String: 1): 1 s is less than 10 %"), message);
+            assertTrue(message.contains("at least 12 s"), message);
         }
         try (LoopbackMembers members = new LoopbackMembers(
                 ConfigFactory.parseString("uitto.lease.stop-margin = 118s").withFallback(SETTINGS), "a")) {

@@ -8,45 +8,45 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.uitto.lease.LeaseKeeper.KeeperSetup;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** The parts of a lease for a simulated world, where clocks and actors are the world's. */
+/** Exposes the lease components to the simulation, which supplies the clocks and runs the actors. */
 public final class SimulatedHolder {
     private final LongSupplier clock;
-    private final LeaseDeadline tenure = new LeaseDeadline();
+    private final LeaseDeadline deadline = new LeaseDeadline();
 
-    /** @param clock that of the holder's machine */
+    /** @param clock the clock of the holder's machine */
     public SimulatedHolder(LongSupplier clock) {
         this.clock = clock;
     }
 
-    /** The registry, to be replicated. */
+    /** Returns the registry behavior. */
     public static ReplicatedBehavior<?, ?, ?> registry(LongSupplier clock) {
         return new LeaseRegistry(clock);
     }
 
-    /** A keeper of the one lease there is. */
+    /** Returns a keeper for the simulation's only lease. */
     public Behavior<Object> keeper(String owner, long session, Duration timeout, ActorRef<Object> registry) {
         LeaseTimeouts times = new LeaseTimeouts(
                 timeout.dividedBy(10), timeout, timeout.multipliedBy(9).dividedBy(10), timeout.dividedBy(4));
-        return LeaseKeeper.create(new KeeperSetup("lease", owner, session, times, registry.narrow(), clock, tenure))
+        return LeaseKeeper.create(new KeeperSetup("lease", owner, session, times, registry.narrow(), clock, deadline))
                 .unsafeCast();
     }
 
-    /** Asks for the lease through the holder's keeper. */
+    /** Acquires the lease through the holder's keeper. */
     public static CompletableFuture<Boolean> acquire(ActorRef<Object> keeper, Runnable onLoss) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         keeper.tell(new LeaseKeeper.Acquire(outcome, reason -> onLoss.run()));
         return outcome;
     }
 
-    /** Gives the lease back through the holder's keeper. */
+    /** Releases the lease through the holder's keeper. */
     public static CompletableFuture<Boolean> release(ActorRef<Object> keeper) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         keeper.tell(new LeaseKeeper.Release(outcome));
         return outcome;
     }
 
-    /** Whether the holder relies on the lease now. */
-    public boolean has() {
-        return tenure.isValidAt(clock.getAsLong());
+    /** Whether the holder currently considers its lease valid. */
+    public boolean isHeld() {
+        return deadline.isValidAt(clock.getAsLong());
     }
 }

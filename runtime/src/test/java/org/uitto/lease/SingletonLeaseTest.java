@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * A real Cluster Singleton on three nodes, and a network that cuts off the node where it runs: the others take that node for
- * lost and start it anew, while the node itself knows of nothing and would go on with it.
+ * Runs a real Cluster Singleton on three nodes and partitions off its host. The others down that node and restart the
+ * singleton, while the isolated node is unaware and would keep it running.
  */
 @Tag("thorough")
 class SingletonLeaseTest {
@@ -53,18 +53,18 @@ class SingletonLeaseTest {
                     "pekko.cluster.singleton.use-lease = \"uitto.lease\"")
             .withFallback(CLUSTER);
 
-    private final BlockingQueue<String> happened = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final AtomicInteger running = new AtomicInteger();
-    private final AtomicInteger mostRunning = new AtomicInteger();
+    private final AtomicInteger maxRunning = new AtomicInteger();
 
     private Behavior<String> singleton(String node) {
         return Behaviors.setup(context -> {
-            mostRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
-            happened.add("started on " + node);
+            maxRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
+            events.add("started on " + node);
             return Behaviors.receive(String.class)
                     .onSignal(PostStop.class, stopped -> {
                         running.decrementAndGet();
-                        happened.add("stopped on " + node);
+                        events.add("stopped on " + node);
                         return Behaviors.same();
                     })
                     .build();
@@ -72,18 +72,18 @@ class SingletonLeaseTest {
     }
 
     private String next() throws InterruptedException {
-        return String.valueOf(happened.poll(90, TimeUnit.SECONDS));
+        return String.valueOf(events.poll(90, TimeUnit.SECONDS));
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - endNanos < 0, "Waited in vain for " + what);
+            assertTrue(System.nanoTime() - endNanos < 0, "Timed out waiting for " + what);
             TimeUnit.MILLISECONDS.sleep(20);
         }
     }
 
-    private void form(LoopbackMembers members) throws InterruptedException {
+    private void formCluster(LoopbackMembers members) throws InterruptedException {
         Address first = Cluster.get(members.system("a")).selfMember().address();
         int up = 0;
         for (String node : List.of("a", "b", "c")) { // One after the other: a is the oldest.
@@ -106,15 +106,16 @@ class SingletonLeaseTest {
         assertEquals("started on a", next());
     }
 
-    /** Cuts a off from b and c, in both directions and for all that is said between them, Raft's part included. */
-    private static void cutOff(LoopbackMembers members) throws Exception {
+    /** Partitions a from b and c, in both directions and for all traffic, including Raft's. */
+    private static void isolate(LoopbackMembers members) throws Exception {
         for (String other : List.of("b", "c")) {
             blackhole(members.system("a"), members.system(other));
             blackhole(members.system(other), members.system("a"));
         }
     }
 
-    @SuppressWarnings("deprecation") // As a part of classic remoting; Artery's test mode knows the same commands.
+    @SuppressWarnings(
+            "deprecation") // Deprecated with classic remoting, but Artery's test mode accepts the same commands.
     private static void blackhole(ActorSystem<?> system, ActorSystem<?> other) throws Exception {
         ArteryTransport transport = (ArteryTransport)
                 ((RARP) RARP.apply(Adapter.toClassic(system))).provider().transport();
@@ -127,14 +128,14 @@ class SingletonLeaseTest {
                 .get(60, TimeUnit.SECONDS);
     }
 
-    /** The Java compiler can't name this object of Scala's. */
+    /** Java source cannot refer to this Scala object. */
     @SuppressWarnings("deprecation")
     private static ThrottlerTransportAdapter.Direction bothDirections() throws ReflectiveOperationException {
         Class<?> both = Class.forName(ThrottlerTransportAdapter.Direction.class.getName() + "$Both$");
         return (ThrottlerTransportAdapter.Direction) both.getField("MODULE$").get(both);
     }
 
-    private static void takeForLost(LoopbackMembers members) {
+    private static void downIsolatedNode(LoopbackMembers members) {
         Address lost = Cluster.get(members.system("a")).selfMember().address();
         Cluster.get(members.system("b")).manager().tell(new Down(lost));
     }
@@ -142,10 +143,10 @@ class SingletonLeaseTest {
     @Test
     void withALeaseThereIsNeverMoreThanOneSingleton() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(WITH_LEASE, "a", "b", "c")) {
-            form(members);
+            formCluster(members);
 
-            cutOff(members);
-            takeForLost(members);
+            isolate(members);
+            downIsolatedNode(members);
 
             String before = "";
             for (String each = next(); !each.equals("started on b"); each = next()) {
@@ -153,20 +154,20 @@ class SingletonLeaseTest {
                 before = each;
             }
             assertEquals("stopped on a", before, "before it starts elsewhere");
-            assertEquals(1, mostRunning.get());
+            assertEquals(1, maxRunning.get());
         }
     }
 
     @Test
     void withoutALeaseThereAreTwo() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(CLUSTER, "a", "b", "c")) {
-            form(members);
+            formCluster(members);
 
-            cutOff(members);
-            takeForLost(members);
+            isolate(members);
+            downIsolatedNode(members);
 
             assertEquals("started on b", next());
-            assertEquals(2, mostRunning.get(), "or the other test would show nothing");
+            assertEquals(2, maxRunning.get(), "otherwise the other test would prove nothing");
         }
     }
 }

@@ -28,26 +28,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import scala.concurrent.Await;
 
-/** A connection that reads only when it is told to, as those of streams do, on the event loop and with a real socket. */
+/** Tests a connection in pull mode, as streams use it, on the event loop and with a real socket. */
 @Timeout(120)
 class ConnectionMailboxTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Tcp.Event WRITTEN = new Tcp.Event() {};
 
-    private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     private ActorSystem system;
     private ServerSocket server;
 
-    /** Tells the connection what it is told itself, from the loop's thread. */
+    /** Forwards commands to the connection from the loop's thread. */
     private static final class Handler extends AbstractActor {
-        private final BlockingQueue<Object> heard;
+        private final BlockingQueue<Object> received;
         private ActorRef connection = ActorRef.noSender();
 
-        Handler(BlockingQueue<Object> heard, InetSocketAddress address) {
-            this.heard = heard;
+        Handler(BlockingQueue<Object> received, InetSocketAddress address) {
+            this.received = received;
             Tcp.get(getContext().getSystem())
                     .manager()
-                    .tell(TcpMessage.connect(address, null, List.of(), PATIENCE, true), getSelf());
+                    .tell(TcpMessage.connect(address, null, List.of(), TIMEOUT, true), getSelf());
         }
 
         @Override
@@ -56,10 +56,10 @@ class ConnectionMailboxTest {
                     .match(Tcp.Connected.class, connected -> {
                         connection = getSender();
                         connection.tell(TcpMessage.register(getSelf()), getSelf());
-                        heard.add(connected);
+                        received.add(connected);
                     })
                     .match(Tcp.Command.class, command -> connection.tell(command, getSelf()))
-                    .matchAny(heard::add)
+                    .matchAny(received::add)
                     .build();
         }
     }
@@ -77,14 +77,14 @@ class ConnectionMailboxTest {
 
     @AfterEach
     void end() throws Exception {
-        Await.ready(system.terminate(), scala.concurrent.duration.Duration.fromNanos(PATIENCE.toNanos()));
+        Await.ready(system.terminate(), scala.concurrent.duration.Duration.fromNanos(TIMEOUT.toNanos()));
         server.close();
     }
 
     @Test
-    void readsWhenItIsToldToAndNotBefore() throws Exception {
+    void readsOnlyAfterResumeReading() throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getLocalPort());
-        ActorRef handler = system.actorOf(Props.create(Handler.class, () -> new Handler(heard, address)));
+        ActorRef handler = system.actorOf(Props.create(Handler.class, () -> new Handler(received, address)));
         Socket peer = server.accept();
         peer.setTcpNoDelay(true);
         assertInstanceOf(Tcp.Connected.class, next());
@@ -92,7 +92,7 @@ class ConnectionMailboxTest {
             if (i % 10 == 9) {
                 handler.tell(TcpMessage.suspendReading(), ActorRef.noSender());
             }
-            if (i % 3 == 0) { // What is there already, and what is still to come.
+            if (i % 3 == 0) { // Resumes before the data arrive; the other iterations resume afterwards.
                 handler.tell(TcpMessage.resumeReading(), ActorRef.noSender());
             }
             peer.getOutputStream().write(i);
@@ -111,7 +111,7 @@ class ConnectionMailboxTest {
     }
 
     private Object next() throws InterruptedException {
-        Object next = heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Object next = received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertNotNull(next);
         return next;
     }

@@ -31,10 +31,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The profile of {@code config/cluster.conf} in an actor system, with real sockets. */
+/** Tests the executor settings of {@code config/cluster.conf} in an actor system, with real sockets. */
 @Timeout(120)
 class EventLoopExecutorTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final Config PROFILE = ConfigFactory.parseString(
                     "pekko.remote.artery.canonical { hostname = \"127.0.0.1\", port = 0 }")
             .withFallback(
@@ -48,8 +48,8 @@ class EventLoopExecutorTest {
                 name,
                 ConfigFactory.parseString("pekko.actor.provider = " + provider).withFallback(PROFILE));
         echo(system);
-        TestProbe.create(system) // The thread besides goes when the loop has taken over.
-                .awaitAssert(PATIENCE, () -> {
+        TestProbe.create(system) // The auxiliary thread exits once the loop has taken over.
+                .awaitAssert(TIMEOUT, () -> {
                     assertEquals(Set.of(loopOf(name)), namesOfThreadsThatWaitForSockets(name));
                     return null;
                 });
@@ -61,13 +61,13 @@ class EventLoopExecutorTest {
         system.terminate();
         system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
         for (Thread loop : loops) {
-            loop.join(PATIENCE.toMillis());
+            loop.join(TIMEOUT.toMillis());
             assertFalse(loop.isAlive());
         }
     }
 
     @Test
-    void withMoreThanOneSelectorAThreadBesidesWaits() throws Exception {
+    void usesAuxiliaryThreadsWithMoreThanOneSelector() throws Exception {
         ActorSystem<Void> system = start(
                 "two-selectors",
                 ConfigFactory.parseString("pekko.io.tcp.nr-of-selectors = 2").withFallback(PROFILE));

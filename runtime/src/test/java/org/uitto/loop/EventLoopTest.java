@@ -36,12 +36,12 @@ import scala.runtime.BoxedUnit;
 
 @Timeout(300)
 class EventLoopTest {
-    private static final long PATIENCE_S = 120;
+    private static final long TIMEOUT_SECONDS = 120;
     private static final Duration FOR_EVER = Duration.ofHours(1);
 
     private final BlockingQueue<Throwable> uncaught = new LinkedBlockingQueue<>();
     private final BlockingQueue<Thread> started = new LinkedBlockingQueue<>();
-    /** One for each socket that a look has found ready. */
+    /** One permit for each socket that a poll has found ready. */
     private final Semaphore ready = new Semaphore(0);
 
     private EventLoop loop;
@@ -67,8 +67,8 @@ class EventLoopTest {
     }
 
     @Test
-    void runsWhatManyThreadsBringEachInItsOrderAndOnOneThread() throws InterruptedException {
-        beginLooking();
+    void runsTasksOnOneThreadInSubmissionOrder() throws InterruptedException {
+        startPolling();
         int threads = 4;
         int each = 20_000;
         List<List<Integer>> ran = IntStream.range(0, threads)
@@ -89,36 +89,36 @@ class EventLoopTest {
                                 done.countDown();
                             });
                             if (number % 100 == 0) {
-                                LockSupport.parkNanos(20_000); // Time for the loop to have nothing to do.
+                                LockSupport.parkNanos(20_000); // Lets the loop become idle.
                             }
                         }
                     })
                     .start();
         }
-        assertTrue(done.await(PATIENCE_S, TimeUnit.SECONDS));
+        assertTrue(done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         List<Integer> inOrder = IntStream.range(0, each).boxed().toList();
         ran.forEach(mine -> assertEquals(inOrder, mine));
         assertEquals(1, ranOn.stream().distinct().count());
     }
 
     @Test
-    void aTaskWakesTheLoopWhileItWaitsAtTheSelectorAndWhileItHasNone() throws InterruptedException {
+    void aTaskWakesTheLoopWithOrWithoutASelector() throws InterruptedException {
         runAndAwait(() -> {});
-        beginLooking();
+        startPolling();
         for (int i = 0; i < 20_000; i++) {
             runAndAwait(() -> {});
         }
     }
 
     @Test
-    void whatIsReadyAtASocketEndsTheWaiting() throws Exception {
-        beginLooking();
+    void aReadySocketWakesTheLoop() throws Exception {
+        startPolling();
         assertSeesASocketThatIsReady();
     }
 
     @Test
-    void looksBetweenTasksThatNeverEnd() throws Exception {
-        beginLooking();
+    void pollsEvenIfTheTaskQueueIsNeverEmpty() throws Exception {
+        startPolling();
         Runnable forEver = new Runnable() {
             @Override
             public void run() {
@@ -130,7 +130,7 @@ class EventLoopTest {
     }
 
     @Test
-    void whatGoesFirstTakesTurnsWithTheRest() throws InterruptedException {
+    void priorityTasksAlternateWithNormalTasks() throws InterruptedException {
         CountDownLatch loopWaits = new CountDownLatch(1);
         CountDownLatch allAreThere = new CountDownLatch(1);
         StringBuilder turns = new StringBuilder();
@@ -149,7 +149,7 @@ class EventLoopTest {
         runAndAwait(() -> {});
         String alternating = "-+".repeat(100);
         assertEquals(alternating.substring(1), turns.substring(turns.indexOf("+"), turns.lastIndexOf("+") + 1));
-        assertTrue(turns.indexOf("+") <= 1, () -> "waits for one other at most: " + turns);
+        assertTrue(turns.indexOf("+") <= 1, () -> "waits for at most one normal task: " + turns);
         assertEquals(300, turns.length());
     }
 
@@ -162,21 +162,21 @@ class EventLoopTest {
     }
 
     @Test
-    void looksOnAnotherThreadUntilItKnowsTheSelector() throws InterruptedException {
-        Thread own = threadOf();
-        BlockingQueue<Thread> lookers = new LinkedBlockingQueue<>();
-        loop.executePoll(() -> lookers.add(Thread.currentThread()));
-        assertNotEquals(own, lookers.poll(PATIENCE_S, TimeUnit.SECONDS));
+    void pollsOnAnotherThreadUntilTheSelectorIsKnown() throws InterruptedException {
+        Thread own = loopThread();
+        BlockingQueue<Thread> pollers = new LinkedBlockingQueue<>();
+        loop.executePoll(() -> pollers.add(Thread.currentThread()));
+        assertNotEquals(own, pollers.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         loop.setSelector(selector);
-        loop.executePoll(() -> lookers.add(Thread.currentThread()));
-        assertSame(own, lookers.poll(PATIENCE_S, TimeUnit.SECONDS));
+        loop.executePoll(() -> pollers.add(Thread.currentThread()));
+        assertSame(own, pollers.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
     @Test
-    void aTaskThatSaysThatItBlocksLeavesTheRestToAnotherThread() throws InterruptedException {
+    void aManagedBlockingTaskHandsTheLoopToAnotherThread() throws InterruptedException {
         Promise<Object> promise = Promise.apply();
         BlockingQueue<Object> results = new LinkedBlockingQueue<>();
-        Thread first = threadOf();
+        Thread first = loopThread();
         loop.execute(() -> {
             try {
                 results.add(Await.result(
@@ -186,79 +186,79 @@ class EventLoopTest {
             }
         });
         runAndAwait(() -> promise.success("what came later"));
-        assertEquals("what came later", results.poll(PATIENCE_S, TimeUnit.SECONDS));
-        assertNotEquals(first, threadOf());
-        first.join(TimeUnit.SECONDS.toMillis(PATIENCE_S));
+        assertEquals("what came later", results.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        assertNotEquals(first, loopThread());
+        first.join(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
         assertFalse(first.isAlive());
     }
 
     @Test
-    void afterAFailureItGoesOnAndTheThreadsHandlerHearsOfIt() throws InterruptedException {
+    void reportsAnUncaughtFailureAndContinues() throws InterruptedException {
         Error failure = new AssertionError("meant");
         loop.execute(() -> {
             throw failure;
         });
-        assertSame(failure, uncaught.poll(PATIENCE_S, TimeUnit.SECONDS));
+        assertSame(failure, uncaught.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         runAndAwait(() -> {});
     }
 
     @Test
-    void anInterruptIsTheTasksThatHasLeftIt() throws InterruptedException {
+    void anInterruptDoesNotLeakToTheNextTask() throws InterruptedException {
         BlockingQueue<Boolean> interrupted = new LinkedBlockingQueue<>();
         loop.execute(() -> Thread.currentThread().interrupt());
         loop.execute(() -> interrupted.add(Thread.currentThread().isInterrupted()));
-        assertEquals(false, interrupted.poll(PATIENCE_S, TimeUnit.SECONDS));
+        assertEquals(false, interrupted.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
     @Test
-    void endsWithItsLastUserAndBeginsAgainWithTheNext() throws InterruptedException {
+    void stopsWithItsLastUserAndRestartsWithTheNext() throws InterruptedException {
         loop.join();
         loop.leave();
-        Thread thread = threadOf();
+        Thread thread = loopThread();
         CountDownLatch ran = new CountDownLatch(101);
         for (int i = 0; i < 100; i++) {
             loop.executePriority(ran::countDown);
         }
         loop.execute(ran::countDown);
         loop.leave();
-        thread.join(TimeUnit.SECONDS.toMillis(PATIENCE_S));
+        thread.join(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
         assertFalse(thread.isAlive());
-        assertEquals(0, ran.getCount(), "what was brought before is run");
+        assertEquals(0, ran.getCount(), "tasks submitted earlier still run");
         loop.join();
-        assertNotEquals(thread, threadOf());
+        assertNotEquals(thread, loopThread());
     }
 
     @Test
-    void aTaskOfTheLoopChangesWhatItsConnectionHearsOfWithoutWakingAnybody() throws Exception {
+    void aLoopTaskChangesInterestOpsWithoutAWakeup() throws Exception {
         BlockingQueue<String> indirect = new LinkedBlockingQueue<>();
         DirectRegistration registration = new DirectRegistration(new Recorder(indirect), loop, "the pipe");
         Pipe pipe = Pipe.open();
         pipe.source().configureBlocking(false);
         pipe.sink().write(ByteBuffer.wrap(new byte[] {1}));
         registration.enableInterest(SelectionKey.OP_READ);
-        assertEquals("enable 1", indirect.poll(), "of another thread");
-        beginLooking();
+        assertEquals("enable 1", indirect.poll(), "delegated when called from another thread");
+        startPolling();
         while (callOnLoop(loop::selectorIfOnLoop).isEmpty()) {
-            Thread.onSpinWait(); // Until the loop has looked itself.
+            Thread.onSpinWait(); // Until the loop has polled on its own thread.
         }
         runAndAwait(() -> register(pipe, 0, "the pipe"));
 
         runAndAwait(() -> registration.enableInterest(SelectionKey.OP_READ));
-        assertTrue(ready.tryAcquire(PATIENCE_S, TimeUnit.SECONDS));
+        assertTrue(ready.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         runAndAwait(() -> {
             registration.enableInterest(SelectionKey.OP_READ);
             registration.disableInterest(SelectionKey.OP_READ);
         });
         assertEquals(0, callOnLoop(() -> pipe.source().keyFor(selector).interestOps()));
         pipe.source().close();
-        runAndAwait(() -> registration.enableInterest(SelectionKey.OP_READ)); // Nothing more to hear of.
+        runAndAwait(() -> registration.enableInterest(SelectionKey.OP_READ)); // No effect on a closed channel.
 
         assertEquals(List.of(), List.copyOf(indirect));
         assertEquals(List.of(), List.copyOf(uncaught));
         pipe.sink().close();
     }
 
-    /** Pekko's own way, which wakes the selector. */
+    /** Stands in for Pekko's registration, which wakes the selector. */
     private record Recorder(BlockingQueue<String> calls) implements ChannelRegistration {
         @Override
         public void enableInterest(int operations) {
@@ -279,15 +279,15 @@ class EventLoopTest {
     private <T> T callOnLoop(Supplier<T> question) throws InterruptedException {
         BlockingQueue<T> answer = new LinkedBlockingQueue<>();
         loop.execute(() -> answer.add(question.get()));
-        T found = answer.poll(PATIENCE_S, TimeUnit.SECONDS);
+        T found = answer.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertNotNull(found);
         return found;
     }
 
-    /** Looks as Pekko does: one call of select each, and then the next look. */
-    private void beginLooking() {
+    /** Polls as Pekko does: each task calls select once and schedules the next poll. */
+    private void startPolling() {
         loop.setSelector(selector);
-        Runnable look = new Runnable() {
+        Runnable poll = new Runnable() {
             @Override
             public void run() {
                 try {
@@ -303,7 +303,7 @@ class EventLoopTest {
                 }
             }
         };
-        loop.executePoll(look);
+        loop.executePoll(poll);
     }
 
     private void assertSeesASocketThatIsReady() throws Exception {
@@ -311,7 +311,7 @@ class EventLoopTest {
         pipe.source().configureBlocking(false);
         runAndAwait(() -> register(pipe, SelectionKey.OP_READ, "a pipe"));
         pipe.sink().write(ByteBuffer.wrap(new byte[] {1}));
-        assertTrue(ready.tryAcquire(PATIENCE_S, TimeUnit.SECONDS));
+        assertTrue(ready.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         pipe.sink().close();
         pipe.source().close();
     }
@@ -330,10 +330,10 @@ class EventLoopTest {
             task.run();
             done.countDown();
         });
-        assertTrue(done.await(PATIENCE_S, TimeUnit.SECONDS));
+        assertTrue(done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
-    private Thread threadOf() throws InterruptedException {
+    private Thread loopThread() throws InterruptedException {
         Thread found = callOnLoop(Thread::currentThread);
         assertTrue(started.contains(found));
         return found;

@@ -17,15 +17,15 @@ import org.uitto.role.PeerStatus;
 import org.uitto.role.PeerStatus.Mode;
 import org.uitto.role.PeerStatus.Standing;
 
-/** What a leader tells of its followers. */
+/** Tests the follower lag that a leader reports. */
 class GroupMetersTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final long COMMITTED = 5_000_000;
-    private static final long UNDER_WAY = 50_000;
+    private static final long IN_FLIGHT = 50_000;
 
     private static double lag(long matchIndex, Mode mode) {
-        long last = COMMITTED + UNDER_WAY;
+        long last = COMMITTED + IN_FLIGHT;
         PeerStatus peer = new PeerStatus(B, matchIndex, last + 1, mode, Standing.COUNTS, last - matchIndex, 10, 0, 0);
         GroupStatus leader = new GroupStatus(
                 new GroupId("g"),
@@ -47,13 +47,13 @@ class GroupMetersTest {
     }
 
     @Test
-    void aNewLeaderDoesNotKnowHowFarBehindTheOthersAre() {
+    void lagIsUnknownWhileANewLeaderProbes() {
         assertEquals(Double.NaN, lag(0, Mode.PROBE));
         assertEquals((double) COMMITTED, lag(0, Mode.SNAPSHOT));
     }
 
     @Test
-    void whatIsUnderWayNobodyLacks() {
+    void uncommittedEntriesDoNotCountAsLag() {
         assertEquals(0, lag(COMMITTED, Mode.REPLICATE));
         assertEquals(0, lag(COMMITTED + 1, Mode.REPLICATE));
         assertEquals(3, lag(COMMITTED - 3, Mode.REPLICATE));

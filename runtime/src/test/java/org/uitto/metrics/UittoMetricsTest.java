@@ -26,7 +26,7 @@ import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 
-/** The meters of a node that is a majority by itself. */
+/** Tests the meters of a single-node cluster. */
 @Timeout(120)
 class UittoMetricsTest {
     private static final LoopbackCluster CLUSTER = new LoopbackCluster(ConfigFactory.parseString("""
@@ -72,7 +72,7 @@ class UittoMetricsTest {
     }
 
     @Test
-    void tellsOfEachGroupWhileTheNodeHasIt() {
+    void reportsEachGroupWhileTheNodeRunsIt() {
         Raft raft = Raft.get(node);
         UittoMetrics metrics = UittoMetrics.bind(node, registry);
         ActorRef<Counter.Command> one = raft.start(ReplicatedActor.of("one", Counter::new));
@@ -95,7 +95,7 @@ class UittoMetricsTest {
                 registry.get("uitto.node.groups").tags("role", "leader").gauge().value());
 
         raft.stop("one").toCompletableFuture().join();
-        await(() -> groups().isEmpty(), "what has ended vanishes");
+        await(() -> groups().isEmpty(), "the meters of a stopped group are removed");
 
         for (String name : new String[] {"two", "three", "four"}) {
             raft.start(ReplicatedActor.of(name, Counter::new));
@@ -106,15 +106,15 @@ class UittoMetricsTest {
                                 .gauge()
                                 .value()
                         == 3,
-                "all count in the node's");
+                "the node's gauge counts all groups");
         await(() -> groups().equals(Set.of("four", "three")), "the first by name: the same on all nodes");
         raft.stop("four").toCompletableFuture().join();
-        await(() -> groups().equals(Set.of("three", "two")), "the next takes the place of one that has ended");
+        await(() -> groups().equals(Set.of("three", "two")), "the next group replaces a stopped one");
 
         metrics.close();
         assertEquals("", registry.getMetersAsString());
         UittoMetrics again = UittoMetrics.bind(node, registry);
-        await(() -> groups().equals(Set.of("three", "two")), "they are there again");
+        await(() -> groups().equals(Set.of("three", "two")), "the meters are registered again");
         assertEquals(1, registry.get("uitto.node.live").gauge().value());
         again.close();
         raft.stop("two").toCompletableFuture().join();
@@ -122,13 +122,13 @@ class UittoMetricsTest {
     }
 
     @Test
-    void aClientOnlyTellsWhatWasRefused() {
+    void aClientReportsOnlyOverloads() {
         ActorSystem<Void> client = CLUSTER.startClient("client");
         Raft.get(client).ref(Counter.Command.class, "elsewhere").tell(new Counter.Increment(1, client.ignoreRef()));
 
         UittoMetrics metrics = UittoMetrics.bind(client, registry);
 
-        await(() -> groups().equals(Set.of("elsewhere")), "it has sent something there");
+        await(() -> groups().equals(Set.of("elsewhere")), "the client has a proxy for the group");
         assertEquals(
                 Set.of("uitto.group.overloads"),
                 registry.getMeters().stream()
@@ -138,7 +138,7 @@ class UittoMetricsTest {
     }
 
     @Test
-    void countsWhatIsRefusedForOverload() {
+    void countsCommandsRefusedForOverload() {
         ActorRef<Counter.Command> busy = Raft.get(node).start(ReplicatedActor.of("busy", Counter::new));
         UittoMetrics metrics = UittoMetrics.bind(node, registry);
         for (int i = 0; i < 100; i++) {

@@ -61,12 +61,12 @@ class LeaseSimulationTest {
                 return;
             }
             boolean isIdle = asked == null || asked.isDone();
-            if (isIdle && !parts.has() && run.random.chance(0.02)) {
+            if (isIdle && !parts.isHeld() && run.random.chance(0.02)) {
                 asked = SimulatedHolder.acquire(keeper, () -> lossCount++).thenApply(got -> {
                     grantCount += got ? 1 : 0;
                     return got;
                 });
-            } else if (isIdle && parts.has() && run.random.chance(0.002)) {
+            } else if (isIdle && parts.isHeld() && run.random.chance(0.002)) {
                 asked = SimulatedHolder.release(keeper);
             }
         }
@@ -108,7 +108,8 @@ class LeaseSimulationTest {
 
         private void step() {
             world.runFor(STEP);
-            long relying = holders.stream().filter(holder -> holder.parts.has()).count();
+            long relying =
+                    holders.stream().filter(holder -> holder.parts.isHeld()).count();
             assertTrue(relying <= 1, () -> "two holders rely on the lease, seed " + seed);
             holders.forEach(Holder::step);
         }

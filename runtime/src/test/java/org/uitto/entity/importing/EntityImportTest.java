@@ -31,18 +31,18 @@ import org.uitto.entity.EntityRef;
 import org.uitto.entity.importing.Wallet.Content;
 import org.uitto.entity.importing.Wallet.Paid;
 
-/** Entities come over from a journal to a node, whatever happens on the way. */
+/** Tests importing entities from a journal, including interruptions and invalid input. */
 @Timeout(120)
 class EntityImportTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PLUGIN = "old-book";
 
-    private final OldBook book = new OldBook();
+    private final FakeReadJournal journal = new FakeReadJournal();
     private final LoopbackCluster cluster = new LoopbackCluster(
             ConfigFactory.parseString("""
                     uitto.log.journal = "pekko.persistence.journal.inmem"
                     uitto.entities.groups = 3
-                    """).withFallback(book.settings()).withFallback(Wallet.REGISTRATIONS), "a");
+                    """).withFallback(journal.settings()).withFallback(Wallet.REGISTRATIONS), "a");
     private ActorSystem<Void> system = cluster.startNode("a");
 
     @BeforeEach
@@ -68,7 +68,7 @@ class EntityImportTest {
     }
 
     private Content contentOf(String id) throws Exception {
-        return joined(wallet(id).<Content>ask(Wallet.Look::new, PATIENCE));
+        return joined(wallet(id).<Content>ask(Wallet.Look::new, TIMEOUT));
     }
 
     private static Paid[] paid(long... amounts) {
@@ -80,35 +80,35 @@ class EntityImportTest {
     }
 
     @Test
-    void eachRunBringsWhatIsNewAndNothingTwice() throws Exception {
-        long[] many = LongStream.rangeClosed(1, 20_000).toArray(); // Several commands.
-        book.write("Wallet|anna", (Object[]) paid(3, 4));
-        book.write("Wallet|bert", (Object[]) paid(many));
-        book.write("WalletOwner|anna", "none of them");
+    void eachRunImportsOnlyNewEvents() throws Exception {
+        long[] many = LongStream.rangeClosed(1, 20_000).toArray(); // Needs several commands.
+        journal.write("Wallet|anna", (Object[]) paid(3, 4));
+        journal.write("Wallet|bert", (Object[]) paid(many));
+        journal.write("WalletOwner|anna", "none of them");
 
         assertEquals(complete(2, 20_002), joined(wallets().run()));
         assertEquals(Content.of(3, 4), contentOf("anna"));
         assertEquals(Content.of(many), contentOf("bert"));
 
-        book.write("Wallet|anna", (Object[]) paid(5));
-        book.write("Wallet|cleo", new Tagged(new Paid(9), Set.of("rich")));
+        journal.write("Wallet|anna", (Object[]) paid(5));
+        journal.write("Wallet|cleo", new Tagged(new Paid(9), Set.of("rich")));
         assertEquals(complete(3, 2), joined(wallets().run()));
         assertEquals(complete(3, 0), joined(wallets().run()));
         assertEquals(Content.of(3, 4, 5), contentOf("anna"));
         assertEquals(Content.of(9), contentOf("cleo"));
-        assertEquals(3, joined(ClusterSharding.get(system).count(Wallet.KEY, PATIENCE)));
+        assertEquals(3, joined(ClusterSharding.get(system).count(Wallet.KEY, TIMEOUT)));
     }
 
     @Test
-    void aRunThatWasInterruptedIsGoneOnWith() throws Exception {
+    void resumesAnInterruptedRun() throws Exception {
         long[] many = LongStream.rangeClosed(1, 20_000).toArray();
-        book.write("Wallet|anna", (Object[]) paid(many));
-        book.failAt(15_000);
+        journal.write("Wallet|anna", (Object[]) paid(many));
+        journal.failAt(15_000);
         ImportOutcome first = joined(wallets().run());
         assertEquals(Map.of("Wallet|anna", "java.lang.IllegalStateException: The disk makes noises"), first.reasons());
         assertTrue(first.events() > 0 && first.events() < 15_000, first::toString);
 
-        book.failAt(Long.MAX_VALUE);
+        journal.failAt(Long.MAX_VALUE);
         ImportOutcome second = joined(wallets().run());
 
         assertEquals(1, second.entities());
@@ -117,26 +117,26 @@ class EntityImportTest {
     }
 
     @Test
-    void anEventOfWhichOnlyAPartWasReadIsNotBrought() throws Exception {
-        book.writeAsOne("Wallet|anna", (Object[]) paid(1, 2));
-        book.failAt(1);
+    void doesNotImportAPartiallyReadEvent() throws Exception {
+        journal.writeAsOne("Wallet|anna", (Object[]) paid(1, 2));
+        journal.failAt(1);
         assertEquals(0, joined(wallets().run()).events());
 
-        book.failAt(Long.MAX_VALUE);
+        journal.failAt(Long.MAX_VALUE);
         assertEquals(complete(1, 1), joined(wallets().run()));
 
         assertEquals(Content.of(1, 2), contentOf("anna"));
     }
 
     @Test
-    void whatCanNotBeBroughtIsNamedAndTheOthersGoOn() throws Exception {
-        joined(wallet("own").<Content>ask(replyTo -> new Wallet.Pay(1, replyTo), PATIENCE));
+    void reportsSkippedEntitiesAndImportsTheRest() throws Exception {
+        joined(wallet("own").<Content>ask(replyTo -> new Wallet.Pay(1, replyTo), TIMEOUT));
         for (String id : List.of("own", "shortened", "emptied", "spoilt", "good")) {
-            book.write("Wallet|" + id, (Object[]) paid(1, 2, id.equals("spoilt") ? 0 : 3));
+            journal.write("Wallet|" + id, (Object[]) paid(1, 2, id.equals("spoilt") ? 0 : 3));
         }
-        book.write("Wallet|" + "a".repeat(1_001), (Object[]) paid(1));
-        book.delete("Wallet|shortened", 2);
-        book.delete("Wallet|emptied", 3);
+        journal.write("Wallet|" + "a".repeat(1_001), (Object[]) paid(1));
+        journal.delete("Wallet|shortened", 2);
+        journal.delete("Wallet|emptied", 3);
 
         ImportOutcome outcome = joined(wallets().run());
 
@@ -162,12 +162,12 @@ class EntityImportTest {
     }
 
     @Test
-    void anEntityWithAnEventOfItsOwnGetsNoMoreOldOnesUntilItsImportIsForgotten() throws Exception {
-        book.write("Wallet|anna", (Object[]) paid(1, 2));
+    void anEntityWithItsOwnEventsRefusesImportsUntilReset() throws Exception {
+        journal.write("Wallet|anna", (Object[]) paid(1, 2));
         joined(wallets().run());
-        joined(wallet("anna").<Content>ask(replyTo -> new Wallet.Pay(7, replyTo), PATIENCE));
+        joined(wallet("anna").<Content>ask(replyTo -> new Wallet.Pay(7, replyTo), TIMEOUT));
         assertEquals(complete(1, 0), joined(wallets().run()));
-        book.write("Wallet|anna", (Object[]) paid(3));
+        journal.write("Wallet|anna", (Object[]) paid(3));
 
         ImportOutcome refused = joined(wallets().run());
         assertEquals(
@@ -175,17 +175,17 @@ class EntityImportTest {
                 refused.reasons());
         assertEquals(Content.of(1, 2, 7), contentOf("anna"));
 
-        joined(wallet("anna").delete(PATIENCE));
-        assertEquals(refused, joined(wallets().run()), "nobody comes back from the dead");
+        joined(wallet("anna").delete(TIMEOUT));
+        assertEquals(refused, joined(wallets().run()), "a deleted entity is not resurrected");
         joined(wallets().forget("anna"));
         assertEquals(complete(1, 3), joined(wallets().run()));
         assertEquals(Content.of(1, 2, 3), contentOf("anna"));
     }
 
     @Test
-    void oldEventsBecomeOthersAndWhatAnAdapterMakesOfOneStaysTogether() throws Exception {
-        book.write("Purse:anna", "1 2", "", "3");
-        book.writeAsOne("Purse:anna", "4", "5 6");
+    void translatesEventsAndKeepsAdapterOutputTogether() throws Exception {
+        journal.write("Purse:anna", "1 2", "", "3");
+        journal.writeAsOne("Purse:anna", "4", "5 6");
         EntityImport purses = wallets().withPrefix("Purse:").translating(event -> {
             List<Object> events = new ArrayList<>();
             for (String amount : event.toString().split(" ", -1)) {
@@ -199,16 +199,16 @@ class EntityImportTest {
         assertEquals(complete(1, 4), joined(purses.run()));
 
         assertEquals(Content.of(1, 2, 3, 4, 5, 6), contentOf("anna"));
-        book.write("Wallet|anna", (Object[]) paid(1));
+        journal.write("Wallet|anna", (Object[]) paid(1));
         assertEquals(
                 Map.of("Wallet|anna", "The entity with this id was imported from Purse:anna."),
                 joined(wallets().run()).reasons());
     }
 
     @Test
-    void eventsThatAnAdapterLeavesOutAreNotMissedIfItIsSaidSo() throws Exception {
-        book.writeAsOne("Wallet|anna");
-        book.write("Wallet|anna", (Object[]) paid(1));
+    void acceptsGapsOnlyIfConfigured() throws Exception {
+        journal.writeAsOne("Wallet|anna");
+        journal.write("Wallet|anna", (Object[]) paid(1));
         assertEquals(1, joined(wallets().run()).leftOut());
 
         assertEquals(complete(1, 1), joined(wallets().withGaps().run()));
@@ -217,16 +217,16 @@ class EntityImportTest {
     }
 
     @Test
-    void timersBeginWithTheLastRun() throws Exception {
-        book.write("Wallet|anna", (Object[]) paid(Wallet.MUCH));
+    void timersStartWithTheFinalRun() throws Exception {
+        journal.write("Wallet|anna", (Object[]) paid(Wallet.MUCH));
         joined(wallets().run());
-        book.write("Wallet|bert", (Object[]) paid(Wallet.MUCH));
+        journal.write("Wallet|bert", (Object[]) paid(Wallet.MUCH));
         assertEquals(Content.of(Wallet.MUCH), contentOf("anna"));
 
         assertEquals(complete(2, 1), joined(wallets().finish()));
 
         for (String id : List.of("anna", "bert")) {
-            while (!contentOf(id).isCounted()) { // Until the test's time is over.
+            while (!contentOf(id).isCounted()) { // Bounded by the test timeout.
                 Thread.onSpinWait();
             }
         }
@@ -234,8 +234,8 @@ class EntityImportTest {
     }
 
     @Test
-    void aClassWithoutAnIdEndsTheRunWithTheSetting() {
-        book.write("Wallet|anna", new StringJoiner("no event"));
+    void anUnregisteredClassFailsTheRunNamingTheSetting() {
+        journal.write("Wallet|anna", new StringJoiner("no event"));
 
         ExecutionException failure =
                 assertThrows(ExecutionException.class, () -> joined(wallets().run()));
@@ -247,7 +247,7 @@ class EntityImportTest {
     }
 
     @Test
-    void aPluginThatReadsNoJournalIsNamed() {
+    void rejectsAPluginThatIsNotAReadJournal() {
         for (String wrong : List.of("pekko.persistence.journal.inmem", "no-journal", "", "old.")) {
             ConfigurationException refusal = assertThrows(
                     ConfigurationException.class,
@@ -259,10 +259,10 @@ class EntityImportTest {
     }
 
     @Test
-    void reportsWhatAPluginCannotShow() throws Exception {
-        book.write("Wallet|anna", (Object[]) paid(1));
-        book.write("Wallet|unlisted", (Object[]) paid(2));
-        book.hide("Wallet|unlisted");
+    void warnsThatAPluginMayNotListAllEntities() throws Exception {
+        journal.write("Wallet|anna", (Object[]) paid(1));
+        journal.write("Wallet|unlisted", (Object[]) paid(2));
+        journal.hide("Wallet|unlisted");
 
         ImportOutcome unverified = joined(wallets().run());
         ImportOutcome counted = joined(wallets().withExpectedCount(2).run());
@@ -284,17 +284,17 @@ class EntityImportTest {
     }
 
     @Test
-    void tellsAHarmlessGapFromEventsThatAreDeletedWhileTheyAreRead() throws Exception {
+    void distinguishesAHarmlessGapFromAConcurrentDeletion() throws Exception {
         for (String id : List.of("Wallet|dropped", "Wallet|deleted")) {
-            book.write(id, new Paid(id.equals("Wallet|deleted") ? 7 : 1));
-            book.writeAsOne(id);
-            book.write(id, new Paid(3));
+            journal.write(id, new Paid(id.equals("Wallet|deleted") ? 7 : 1));
+            journal.writeAsOne(id);
+            journal.write(id, new Paid(3));
         }
 
         ImportOutcome outcome = joined(wallets()
                 .translating(event -> {
                     if (event.equals(new Paid(7))) {
-                        book.delete("Wallet|deleted", 2);
+                        journal.delete("Wallet|deleted", 2);
                     }
                     return List.of(event);
                 })
@@ -306,8 +306,8 @@ class EntityImportTest {
     }
 
     @Test
-    void aPrefixThatNobodyHasIsAnError() {
-        book.write("Purse|anna", (Object[]) paid(1));
+    void failsIfNoPersistenceIdHasThePrefix() {
+        journal.write("Purse|anna", (Object[]) paid(1));
 
         ExecutionException failure =
                 assertThrows(ExecutionException.class, () -> joined(wallets().run()));

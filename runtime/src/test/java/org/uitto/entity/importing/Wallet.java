@@ -13,7 +13,10 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 
-/** Money of one owner, which knows in what order it came. It is counted once, by itself, as soon as there is much. */
+/**
+ * An entity whose state depends on the order of its payments. A timer counts it once, as soon as the sum reaches
+ * {@link #MUCH}.
+ */
 final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Event, Wallet.Content> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Wallet");
 
@@ -37,12 +40,12 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Event, Wall
 
     sealed interface Event extends KryoSerializable {}
 
-    /** Nothing can't be paid: then the event handler fails. */
+    /** The event handler throws for an amount of zero. */
     record Paid(long amount) implements Event {}
 
     record Counted() implements Event {}
 
-    /** @param order another one for each order of the same amounts */
+    /** @param order a hash that depends on the order of the amounts */
     record Content(long sum, long order, boolean isCounted) implements KryoSerializable {
         static final Content NONE = new Content(0, 1, false);
 
@@ -50,7 +53,7 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Event, Wall
             return new Content(sum + amount, 31 * order + amount, isCounted);
         }
 
-        /** What these amounts come to, one after the other. */
+        /** Returns the state after these amounts were paid in order. */
         static Content of(long... amounts) {
             Content all = NONE;
             for (long amount : amounts) {

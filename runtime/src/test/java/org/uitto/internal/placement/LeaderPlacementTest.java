@@ -24,7 +24,7 @@ import org.uitto.role.PeerStatus;
 import org.uitto.role.PeerStatus.Mode;
 import org.uitto.role.PeerStatus.Standing;
 
-/** Where leadership is moved to, and when it is left where it is. */
+/** Tests when leadership is transferred, and to which node. */
 class LeaderPlacementTest {
     private static final GroupId GROUP = new GroupId("g");
     private static final NodeId A = new NodeId("a");
@@ -87,8 +87,8 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G7 leadership goes to the preferred node once that has been able to take over for long enough")
-    void leadershipGoesToThePreferredNodeOnceThatIsSettled() {
+    @DisplayName("G7 leadership moves to the preferred node once it has been eligible for long enough")
+    void transfersToThePreferredNodeOnceItHasSettled() {
         GroupStatus status = leading(GROUP, A, 1, peer(B), peer(C));
 
         assertEquals(Optional.empty(), at(0, status));
@@ -97,8 +97,8 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G7 a preferred node that comes and goes is not handed leadership")
-    void aNodeThatComesAndGoesIsNotHandedLeadership() {
+    @DisplayName("G7 a flapping preferred node does not get leadership")
+    void doesNotTransferToAFlappingNode() {
         GroupStatus up = leading(GROUP, A, 1, peer(B), peer(C));
         GroupStatus away = leading(GROUP, A, 1, peer(B, Mode.REPLICATE, Standing.COUNTS, COMMIT_INDEX, 700), peer(C));
 
@@ -109,7 +109,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G7 leadership is handed to no node that lags, is probed or has no say")
+    @DisplayName("G7 leadership is not transferred to a lagging, probed or non-voting node")
     void leadershipIsHandedToCaughtUpVotersOnly() {
         List<PeerStatus> unfit = List.of(
                 peer(B, Mode.REPLICATE, Standing.COUNTS, COMMIT_INDEX - 1, 10),
@@ -140,7 +140,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    void whoDoesNotLeadMovesNothing() {
+    void aFollowerTransfersNothing() {
         GroupStatus following = status(GROUP, A, Role.FOLLOWER, 1, 0, Optional.empty());
 
         assertEquals(Optional.empty(), at(0, following));
@@ -156,8 +156,8 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G7 each time that leadership comes back at once, the next attempt waits twice as long")
-    void eachTimeThatLeadershipComesBackTheNextAttemptWaitsTwiceAsLong() {
+    @DisplayName("G7 the delay doubles each time that leadership returns immediately")
+    void doublesTheDelayEachTimeLeadershipReturns() {
         long second = 0;
         long expectedWait = SETTLE_SECONDS;
         for (int term = 1; term <= 10; term++) {
@@ -172,15 +172,15 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G7 who looks seldom sees all the same that leadership comes back again and again")
-    void whoLooksSeldomSeesThatLeadershipComesBack() {
+    @DisplayName("G7 the backoff also works with a long check interval")
+    void backsOffEvenWithALongCheckInterval() {
         long interval = 60;
         LeaderPlacement seldom = new LeaderPlacement(
                 new LeaderSettings(false, Duration.ofSeconds(interval), Duration.ofSeconds(5)).policy(500),
                 preferred,
                 turns);
         long attempts = 0;
-        for (long look = 0; look < 1000; look++) { // Each time B hands it back at once.
+        for (long look = 0; look < 1000; look++) { // B returns leadership immediately each time.
             GroupStatus status = leading(GROUP, A, attempts + 1, peer(B), peer(C));
             attempts += seldom.successor(status, TimeUnit.SECONDS.toNanos(look * interval))
                             .isPresent()
@@ -192,8 +192,8 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G2 G7 an attempt of which nothing came is repeated after twice the time")
-    void anAttemptOfWhichNothingCameIsRepeatedLater() {
+    @DisplayName("G2 G7 a failed transfer is retried with a doubled delay")
+    void retriesAFailedTransferWithBackoff() {
         GroupStatus status = leading(GROUP, A, 1, peer(B), peer(C));
         at(0, status);
         assertEquals(Optional.of(B), at(SETTLE_SECONDS, status));
@@ -216,8 +216,8 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G7 groups that are led in turn have one voter after the other, whoever looks")
-    void groupsAreLedByOneVoterAfterTheOther() {
+    @DisplayName("G7 round-robin placement chooses the same leader on every node")
+    void assignsLeadersRoundRobin() {
         preferred.clear();
         List<NodeId> expected = List.of(B, C, A, B);
         for (int turn = 1; turn <= expected.size(); turn++) {
@@ -238,7 +238,7 @@ class LeaderPlacementTest {
         }
     }
 
-    /** The same of a group that has other voters. */
+    /** Returns a copy of {@code status} with other voters. */
     private static GroupStatus on(List<NodeId> voters, GroupStatus status) {
         return new GroupStatus(
                 status.group(),
@@ -259,8 +259,8 @@ class LeaderPlacementTest {
     }
 
     @Test
-    @DisplayName("G7 turns say nothing where groups have different voters")
-    void groupsThatWereSpreadOverMoreNodesAreLeftToWhoeverDidSo() {
+    @DisplayName("G7 round-robin placement is disabled if groups have different voters")
+    void skipsRoundRobinIfGroupsHaveDifferentVoters() {
         preferred.clear();
         GroupId other = new GroupId("more-" + GROUP);
         turns.put(new GroupId("of-another-type"), 3);
@@ -277,26 +277,26 @@ class LeaderPlacementTest {
         assertEquals(Optional.empty(), at(SETTLE_SECONDS, led));
         at(SETTLE_SECONDS, status(other, A, Role.FOLLOWER, 1, 0, Optional.empty()));
         at(SETTLE_SECONDS, led);
-        assertEquals(Optional.of(B), at(2 * SETTLE_SECONDS, led), "all have the same again");
+        assertEquals(Optional.of(B), at(2 * SETTLE_SECONDS, led), "all groups have the same voters again");
     }
 
     @Test
-    @DisplayName("G7 spread over the nodes, every node comes to the same leader and each node to its share")
-    void spreadGroupsEndUpEvenlyAndWithoutDispute() {
+    @DisplayName("G7 with spreading, all nodes choose the same leader and each node gets its share")
+    void spreadsLeadersEvenlyAndConsistently() {
         preferred.clear();
         Map<NodeId, Integer> led = new HashMap<>();
         for (int i = 0; i < 300; i++) {
             GroupId group = new GroupId("group-" + i);
-            NodeId fromA = endsWith(group, A, B, C);
-            assertEquals(fromA, endsWith(group, B, A, C));
-            assertEquals(fromA, endsWith(group, C, A, B));
+            NodeId fromA = finalLeader(group, A, B, C);
+            assertEquals(fromA, finalLeader(group, B, A, C));
+            assertEquals(fromA, finalLeader(group, C, A, B));
             led.merge(fromA, 1, Integer::sum);
         }
 
         assertTrue(led.values().stream().allMatch(count -> count > 70 && count < 130), led.toString());
     }
 
-    private NodeId endsWith(GroupId group, NodeId leader, NodeId peer, NodeId other) {
+    private NodeId finalLeader(GroupId group, NodeId leader, NodeId peer, NodeId other) {
         LeaderPlacement spreading = placement(true);
         GroupStatus status = leading(group, leader, 1, peer(peer), peer(other));
         spreading.successor(status, 0);

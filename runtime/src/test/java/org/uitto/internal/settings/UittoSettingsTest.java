@@ -25,7 +25,7 @@ import org.uitto.ReplicatedActor;
 import org.uitto.log.NodeId;
 import org.uitto.node.Contact;
 
-/** Wrong settings are refused with the file and line, the setting, what is wrong with it and what would be right. */
+/** Invalid settings are rejected with the file and line, the setting, the problem and the fix. */
 class UittoSettingsTest {
     private static final String NODE = """
             uitto.node = a
@@ -38,7 +38,7 @@ class UittoSettingsTest {
     private Path folder = Path.of("");
 
     @Test
-    void takesANodeWithTheDefaults() throws IOException {
+    void acceptsANodeWithTheDefaults() throws IOException {
         UittoSettings settings = UittoSettings.of(config(""), "system");
 
         assertEquals(Optional.of(new NodeId("a")), settings.node());
@@ -48,7 +48,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void keepsEventsAsLongAsItIsTold() throws IOException {
+    void parsesEventRetention() throws IOException {
         assertEquals(
                 new EventSettings(false, Optional.empty()),
                 UittoSettings.of(config(""), "system").events());
@@ -68,7 +68,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesANodeThatIsNoMember() throws IOException {
+    void refusesANodeThatIsNotAMember() throws IOException {
         assertRefused(
                 "uitto.node = d",
                 "uitto.node ($FILE: 5): \"d\" is not one of the members in uitto.members, which are [a, b, c]. Use one of them. To join existing groups instead, leave uitto.members empty and list some members in uitto.contact-points.");
@@ -96,7 +96,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesAddressesThatPeopleWriteOtherwiseThanPekko() throws IOException {
+    void refusesCommonAddressMistakesWithAHint() throws IOException {
         assertRefused(
                 "uitto.members.c = \"2001:db8::4:7351\"",
                 "uitto.members.c ($FILE: 5): \"2001:db8::4:7351\" is not a valid address. Write the IPv6 address in brackets:"
@@ -115,7 +115,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void takesContactPointsFromOneText() throws IOException {
+    void parsesContactPointsFromOneString() throws IOException {
         assertEquals(
                 List.of("10.0.0.1:7351", "10.0.0.2:7351"),
                 UittoSettings.of(config("uitto.contact-points = \"10.0.0.1:7351, 10.0.0.2:7351,\""), "system")
@@ -126,7 +126,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesAMemberWithANameThatCannotBe() throws IOException {
+    void refusesAnInvalidMemberName() throws IOException {
         assertRefused(
                 "uitto.members.\"c/d\" = \"127.0.0.1:7354\"",
                 "uitto.members.\"c/d\" ($FILE: 5): Invalid node id \"c/d\": it must have 1 to 64 letters, digits, '.', '-' or '_' and start with a"
@@ -167,7 +167,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesLeasesThatCannotBe() throws IOException {
+    void refusesInvalidLeaseSettings() throws IOException {
         assertRefused(
                 "uitto.raft.max-clock-drift = 1",
                 "uitto.raft.max-clock-drift ($FILE: 5): 1.0 is not a valid clock drift rate. It must be at least 0 and less than 1, for example 0.05 (5 %).");
@@ -194,7 +194,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesElectionTimeoutsThatAreAlike() throws IOException {
+    void refusesANarrowElectionTimeoutRange() throws IOException {
         assertRefused(
                 "uitto.raft.election-timeout { min = 800 ms, max = 900 ms }",
                 "uitto.raft.election-timeout.max ($FILE: 5): 900 ms is too close to uitto.raft.election-timeout.min (800"
@@ -240,7 +240,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void whatTravelsFitsIntoAMessage() throws IOException {
+    void capsSizesAtTheMessageLimit() throws IOException {
         Config config = config("uitto.kryo.limits.max-message-bytes = 100 KiB");
         UittoSettings settings = UittoSettings.of(config, "system");
 
@@ -256,7 +256,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void saysThatMessagesHaveNoRoomForWhatMayGoInPieces() throws IOException {
+    void warnsIfTheMessageLimitRestrictsChunking() throws IOException {
         assertEquals(Optional.empty(), MessageSizes.reviewChunking(config("")));
         assertEquals(
                 "this limits chunked messages to 8372224 bytes, although uitto.pieces.max-bytes is 9437184. A node cannot follow a group whose other members send larger messages: set it to the same value on all nodes, 9453568 bytes or more.",
@@ -266,7 +266,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesMessagesThatCouldHoldNextToNothing() throws IOException {
+    void refusesATinyMessageLimit() throws IOException {
         assertRefused(
                 "uitto.kryo.limits.max-message-bytes = 20 KiB",
                 "uitto.kryo.limits.max-message-bytes ($FILE: 5): 20480 bytes is too small for the messages between nodes."
@@ -274,21 +274,21 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesElectionTimeoutsThatAHeartbeatMayTake() throws IOException {
+    void refusesAnElectionTimeoutBelowHeartbeatLatency() throws IOException {
         assertRefused(
                 "uitto.raft { heartbeat-interval = 0.2 ms, election-timeout { min = 1 ms, max = 2 ms } }",
                 "uitto.raft.election-timeout.min ($FILE: 5): 1 ms is shorter than a heartbeat can take to arrive, which would cause constant elections. Set it to 500 ms, or at least 10 ms.");
     }
 
     @Test
-    void noticesNoCrashesWhereNobodyTakesConnections() throws IOException {
+    void disablesCrashDetectionOnUdp() throws IOException {
         assertTrue(UittoSettings.of(config(""), "system").detectsCrashes());
         assertFalse(UittoSettings.of(config("pekko.remote.artery.transport = aeron-udp"), "system")
                 .detectsCrashes());
     }
 
     @Test
-    void refusesAContactPointThatIsNoAddress() throws IOException {
+    void refusesAMalformedContactPoint() throws IOException {
         assertRefused(
                 "uitto.contact-points = [\"somewhere\"]",
                 "uitto.contact-points ($FILE: 5): \"somewhere\" is not a valid address. Write host:port, such as"
@@ -311,7 +311,7 @@ class UittoSettingsTest {
     }
 
     @Test
-    void refusesToRunAReplicaOnASystemThatIsNoMember() {
+    void refusesToRunAReplicaOnANonMember() {
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "outsider", ConfigFactory.load());
         try {
             InvalidSettings refusal = assertThrows(
@@ -352,7 +352,7 @@ class UittoSettingsTest {
         return String.valueOf(refusal.getMessage());
     }
 
-    /** The settings of a node whose fifth line is {@code line}. */
+    /** Returns the configuration of a node whose file has {@code line} as its fifth line. */
     private Config config(String line) throws IOException {
         Files.writeString(file(), NODE + line + "\n");
         return ConfigFactory.load(ConfigFactory.parseFile(file().toFile()));

@@ -2,11 +2,11 @@ package org.uitto.log.store;
 
 import org.apache.pekko.util.ByteString;
 
-/** Plays the storage for a test. */
+/** Reads a snapshot in a test, in place of the snapshot store. */
 public final class Drafts {
     private Drafts() {}
 
-    /** All of a draft that is finished. */
+    /** Returns all bytes of a finished draft. */
     public static ByteString bytesOf(SnapshotDraft draft) {
         return draft.take(Integer.MAX_VALUE, () -> {}).orElseThrow().bytes();
     }

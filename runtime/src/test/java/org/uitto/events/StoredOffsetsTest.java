@@ -10,8 +10,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReadToken;
 
-/** Tokens and offsets that applications keep in their events and states. */
-class StoredPlacesTest {
+/** Tests the compatibility of tokens and offsets that applications store in their events and states. */
+class StoredOffsetsTest {
     private static final int TOKEN = 1300;
     private static final int OFFSET = 1301;
 
@@ -21,7 +21,7 @@ class StoredPlacesTest {
     }
 
     @Test
-    void thoseFromBeforeEntitiesWereSpreadCanBeRead() throws KryoSerializationException {
+    void readsTokensAndOffsetsInTheSingleGroupFormat() throws KryoSerializationException {
         ActorTestKit kit = ActorTestKit.create(
                 ConfigFactory.parseString("""
                         uitto.kryo.registrations {

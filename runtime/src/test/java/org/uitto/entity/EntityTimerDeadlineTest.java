@@ -17,8 +17,8 @@ import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.behavior.HostedBehavior;
 import org.uitto.replicated.internal.behavior.HostedTimers;
 
-/** When the timers of one entity ring, by hand: on one node and then on another, which may have another version of it. */
-class EntityAlarmTest {
+/** Tests when the timers of one entity fire, without Raft, when the next leader may run another version of the code. */
+class EntityTimerDeadlineTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(Bookings.REGISTRATIONS.withFallback(ConfigFactory.load()));
 
@@ -40,15 +40,15 @@ class EntityAlarmTest {
         return new ShardingEnvelope<>("opera", new Hold(seat, untilMillis));
     }
 
-    /** What happens at the next ring, and the state after it; the clock is set to its time. */
-    private Rehearsal.Outcome<EntityEvent, Entities> ring(
+    /** Advances the clock to the next timer, fires it, and returns the outcome. */
+    private Rehearsal.Outcome<EntityEvent, Entities> fireNext(
             Rehearsal<EntityCommand<Command>, EntityEvent, Entities> node, Entities state) {
         NextTimer next = state.nextTimers(1).get(0);
         now = Math.max(now, next.atMillis());
         return node.handle(state, new EntityCommand.Ring<>(next.entityId(), next.atMillis()));
     }
 
-    private static List<Object> happened(Rehearsal.Outcome<EntityEvent, Entities> outcome) {
+    private static List<Object> entityEvents(Rehearsal.Outcome<EntityEvent, Entities> outcome) {
         return outcome.events().stream()
                 .filter(Happened.class::isInstance)
                 .map(event -> ((Happened) event).event())
@@ -62,31 +62,31 @@ class EntityAlarmTest {
     }
 
     @Test
-    void eachRingsAtItsTimeThoughTheNextNodeNamesThemInAnotherOrder() {
+    void timersFireOnTimeRegardlessOfDeclarationOrder() {
         var next = node(new Version(true, 0, Duration.ZERO));
 
-        var first = ring(next, twoHeld());
-        assertEquals(List.of(new Bookings.Released("A")), happened(first));
+        var first = fireNext(next, twoHeld());
+        assertEquals(List.of(new Bookings.Released("A")), entityEvents(first));
         assertEquals(NOON, now);
 
-        var second = ring(next, first.state());
-        assertEquals(List.of(new Bookings.Released("B")), happened(second));
+        var second = fireNext(next, first.state());
+        assertEquals(List.of(new Bookings.Released("B")), entityEvents(second));
         assertEquals(NEXT_YEAR, now);
         assertEquals(List.of(), second.state().nextTimers(1));
     }
 
     @Test
-    void noneRingsBeforeTheDeadlineThatTheNextVersionHas() {
+    void noTimerFiresBeforeTheNewVersionsDeadline() {
         var next = node(new Version(false, 5_000, Duration.ZERO));
 
-        var early = ring(next, twoHeld());
-        assertEquals(List.of(), happened(early));
+        var early = fireNext(next, twoHeld());
+        assertEquals(List.of(), entityEvents(early));
 
-        assertEquals(List.of(new Bookings.Released("A")), happened(ring(next, early.state())));
+        assertEquals(List.of(new Bookings.Released("A")), entityEvents(fireNext(next, early.state())));
         assertEquals(NOON + 5_000, now);
     }
 
-    private static long againAfter(long lateMillis, long leadsMillis) {
+    private static long retryDelayMillis(long lateMillis, long leadsMillis) {
         var timers = new HostedBehavior<>(new Bookings(Version.FIRST)).timers().orElseThrow();
         var held = new Bookings.Held(List.of("A"), List.of(NOON));
         long now = NOON + lateMillis;
@@ -97,40 +97,40 @@ class EntityAlarmTest {
     }
 
     @Test
-    void aDeadlineComesAgainLaterEachTimeUpToAnHour() {
+    void anOverdueTimerBacksOffUpToAnHour() {
         long day = 86_400_000;
 
-        assertEquals(1_000, againAfter(0, day));
-        assertEquals(4_000, againAfter(4_000, day));
-        assertEquals(3_600_000, againAfter(day, day));
-        assertEquals(1_000, againAfter(day, 10));
+        assertEquals(1_000, retryDelayMillis(0, day));
+        assertEquals(4_000, retryDelayMillis(4_000, day));
+        assertEquals(3_600_000, retryDelayMillis(day, day));
+        assertEquals(1_000, retryDelayMillis(day, 10));
     }
 
     @Test
-    void oneThatCanNotTellItsTimersIsPutOff() {
+    void postponesAnEntityWhoseTimersMethodThrows() {
         var broken = node(new Version(false, 0, Duration.ofSeconds(-1)));
 
-        var failed = ring(broken, twoHeld());
-        assertEquals(List.of(), happened(failed));
+        var failed = fireNext(broken, twoHeld());
+        assertEquals(List.of(), entityEvents(failed));
         assertTrue(failed.state().nextTimers(1).get(0).atMillis() > NOON);
 
-        assertEquals(List.of(new Bookings.Released("A")), happened(ring(node(Version.FIRST), failed.state())));
+        assertEquals(List.of(new Bookings.Released("A")), entityEvents(fireNext(node(Version.FIRST), failed.state())));
     }
 
     @Test
-    void oneWhoseEventIsNotCommittedIsPutOff() {
+    void postponesATimerWhoseEventIsNotCommitted() {
         var node = node(Version.FIRST);
         Entities held = twoHeld();
 
-        assertEquals(List.of(new Bookings.Released("A")), happened(ring(node, held)));
-        var again = ring(node, held);
+        assertEquals(List.of(new Bookings.Released("A")), entityEvents(fireNext(node, held)));
+        var again = fireNext(node, held);
 
-        assertEquals(List.of(), happened(again));
+        assertEquals(List.of(), entityEvents(again));
         assertTrue(again.state().nextTimers(1).get(0).atMillis() > NOON);
     }
 
     @Test
-    void theNextEventBringsTheDeadlinesAndIntervalsOfTheNextVersion() {
+    void theNextEventAdoptsTheNewVersionsTimers() {
         Entities held = twoHeld();
         var hourly = node(new Version(false, -5_000, Duration.ofHours(1)));
         Entities after = hourly.handle(held, hold("C", NEXT_YEAR)).state();

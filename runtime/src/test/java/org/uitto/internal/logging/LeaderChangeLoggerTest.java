@@ -14,11 +14,11 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 
-/** What a node logs of a failover. */
-class LeadershipNewsTest {
+/** Tests what a node logs during a failover. */
+class LeaderChangeLoggerTest {
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final Logger target = new LoggerContext().getLogger("target");
-    private final LeaderChangeLogger news = new LeaderChangeLogger(target);
+    private final LeaderChangeLogger changeLogger = new LeaderChangeLogger(target);
 
     @BeforeEach
     void listen() {
@@ -27,7 +27,7 @@ class LeadershipNewsTest {
     }
 
     private void becomes(Role role, long term, String leader) {
-        news.onRoleChanged(new RoleChange(
+        changeLogger.onRoleChanged(new RoleChange(
                 new GroupId("g"),
                 new NodeId("b"),
                 role,
@@ -40,7 +40,7 @@ class LeadershipNewsTest {
     }
 
     @Test
-    void tellsWhoIsMissedAndWhoLeads() {
+    void logsTheLostLeaderAndTheNewLeader() {
         becomes(Role.FOLLOWER, 0, "");
         becomes(Role.FOLLOWER, 1, "a");
         becomes(Role.PRE_CANDIDATE, 1, "");
@@ -62,7 +62,7 @@ class LeadershipNewsTest {
     }
 
     @Test
-    void saysNothingOfATermInWhichTheSameLeads() {
+    void logsNothingForANewTermWithTheSameLeader() {
         becomes(Role.FOLLOWER, 1, "a");
         becomes(Role.FOLLOWER, 2, "");
         becomes(Role.FOLLOWER, 2, "a");

@@ -12,8 +12,11 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** An entity whose handlers change the state that they are given, as many of Pekko's do. It should not, and money counts once all the same. */
-class ChangingStateTest {
+/**
+ * Tests an entity whose handlers mutate their state, as many Pekko behaviors do. Each deposit must still count only
+ * once.
+ */
+class MutableEntityStateTest {
     record Deposit(long amount, ActorRef<Long> replyTo) implements KryoSerializable {}
 
     record Deposited(long amount) implements KryoSerializable {}
@@ -47,12 +50,12 @@ class ChangingStateTest {
     }
 
     @Test
-    void eachEventHappensOnce() {
+    void appliesEachEventOnce() {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("""
                         uitto.kryo.registrations {
-                          "org.uitto.entity.ChangingStateTest$Deposit" = 1300
-                          "org.uitto.entity.ChangingStateTest$Deposited" = 1301
-                          "org.uitto.entity.ChangingStateTest$Account" = 1302
+                          "org.uitto.entity.MutableEntityStateTest$Deposit" = 1300
+                          "org.uitto.entity.MutableEntityStateTest$Deposited" = 1301
+                          "org.uitto.entity.MutableEntityStateTest$Account" = 1302
                         }
                         """).withFallback(ConfigFactory.load()));
         try {

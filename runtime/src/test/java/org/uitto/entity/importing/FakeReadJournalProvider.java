@@ -5,13 +5,13 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
 import org.apache.pekko.persistence.query.javadsl.ReadJournal;
 
-/** Has Pekko read an {@link OldBook}. */
-public final class OldBookPlugin implements ReadJournalProvider {
-    private final OldBook book;
+/** Provides a {@link FakeReadJournal} to Pekko. */
+public final class FakeReadJournalProvider implements ReadJournalProvider {
+    private final FakeReadJournal journal;
 
     /** Called by Pekko, with the settings of the plugin. */
-    public OldBookPlugin(ExtendedActorSystem system, Config settings) {
-        this.book = OldBook.named(settings.getString("name"));
+    public FakeReadJournalProvider(ExtendedActorSystem system, Config settings) {
+        this.journal = FakeReadJournal.named(settings.getString("name"));
     }
 
     @Override
@@ -21,6 +21,6 @@ public final class OldBookPlugin implements ReadJournalProvider {
 
     @Override
     public ReadJournal javadslReadJournal() {
-        return book;
+        return journal;
     }
 }

@@ -27,7 +27,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 
-class SlotTest {
+class SliceMapTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
     private static final KryoCodec CODEC = KryoCodec.get(KIT.system());
 
@@ -36,7 +36,7 @@ class SlotTest {
         KIT.shutdownTestKit();
     }
 
-    /** Of two letters each with the same hash: "Aa" and "BB". */
+    /** Builds an id from pairs of letters that have the same hash: "Aa" and "BB". */
     private static String colliding(int number) {
         StringBuilder id = new StringBuilder();
         for (int bit = 0; bit < 8; bit++) {
@@ -48,15 +48,15 @@ class SlotTest {
     static Stream<Arguments> slotsAndIds() {
         List<Named<IntFunction<String>>> ids = List.of(
                 Named.of("usual ids", i -> "id-" + i),
-                Named.of("ids of one hash", SlotTest::colliding),
+                Named.of("ids of one hash", SliceMapTest::colliding),
                 Named.of("ids of up to 512 characters", i -> "x".repeat(2 * i + 1)),
                 Named.of("ids that differ in a character's high byte", i -> "é" + (char) (i / 2 + i % 2 * 0xd800)));
-        return Stream.of(Named.of("a tree", IdTrie.<EntityRecord>empty()), Named.of("a shelf", SliceTable.EMPTY))
+        return Stream.of(Named.of("a trie", IdTrie.<EntityRecord>empty()), Named.of("a table", SliceTable.EMPTY))
                 .flatMap(slot -> ids.stream().map(each -> Arguments.of(slot, each)));
     }
 
-    /** Awake, with timers, or at rest: large, small, and with other shapes. */
-    private static EntityRecord anyCell(SplittableRandom random) throws KryoSerializationException {
+    /** Returns a random record: active, with timers, or passivated in various sizes and schemas. */
+    private static EntityRecord randomRecord(SplittableRandom random) throws KryoSerializationException {
         return switch (random.nextInt(8)) {
             case 0 -> new EntityRecord(random.nextLong());
             case 1 -> EntityRecord.of(CODEC.rest(random.nextLong()), new long[] {1, 2});
@@ -83,7 +83,7 @@ class SlotTest {
 
     @ParameterizedTest
     @MethodSource("slotsAndIds")
-    void isAMapThatLeavesEarlierOnesAsTheyWere(SliceMap<EntityRecord> empty, IntFunction<String> ids)
+    void behavesAsAPersistentMap(SliceMap<EntityRecord> empty, IntFunction<String> ids)
             throws KryoSerializationException {
         SplittableRandom random = new SplittableRandom(7);
         Map<String, EntityRecord> expected = new TreeMap<>();
@@ -92,15 +92,15 @@ class SlotTest {
         SliceMap<EntityRecord> earlierSlot = slot;
         for (int i = 0; i < 6_000; i++) {
             String id = ids.apply(random.nextInt(256));
-            boolean isThere = expected.containsKey(id);
-            if (isThere && random.nextInt(i < 3_000 ? 4 : 2) == 0) {
+            boolean exists = expected.containsKey(id);
+            if (exists && random.nextInt(i < 3_000 ? 4 : 2) == 0) {
                 expected.remove(id);
                 slot = slot.without(id);
                 assertNull(slot.find(id));
             } else {
-                EntityRecord cell = anyCell(random);
+                EntityRecord cell = randomRecord(random);
                 expected.put(id, cell);
-                slot = slot.with(id, cell, !isThere);
+                slot = slot.with(id, cell, !exists);
             }
             if (i % 500 == 0) {
                 assertHolds(earlier, earlierSlot);
@@ -117,18 +117,18 @@ class SlotTest {
     }
 
     @Test
-    void aSmallEntityAtRestIsNoObjectOnAShelf() throws KryoSerializationException {
+    void aTablePacksSmallPassivatedEntities() throws KryoSerializationException {
         EntityRecord small = new EntityRecord(CODEC.rest("small"));
         EntityRecord large = new EntityRecord(CODEC.rest("large".repeat(200)));
 
-        SliceTable shelf = SliceTable.EMPTY.with("small", small, true).with("large", large, true);
+        SliceTable table = SliceTable.EMPTY.with("small", small, true).with("large", large, true);
 
-        assertNotSame(small, shelf.find("small"));
-        assertSame(large, shelf.find("large"));
+        assertNotSame(small, table.find("small"));
+        assertSame(large, table.find("large"));
     }
 
     @Test
-    void cellsWithOtherBytesOrTimersAreNotTheSame() throws KryoSerializationException {
+    void recordsWithDifferentBytesOrTimersAreNotTheSame() throws KryoSerializationException {
         EntityRecord cell = new EntityRecord(CODEC.rest("one"));
 
         assertTrue(cell.isSameAs(new EntityRecord(CODEC.rest("one"))));
@@ -138,16 +138,16 @@ class SlotTest {
     }
 
     @Test
-    void whatIsFetchedNeedNotBeThere() throws KryoSerializationException {
-        SliceTable shelf = SliceTable.EMPTY;
+    void prefetchToleratesMissingIds() throws KryoSerializationException {
+        SliceTable table = SliceTable.EMPTY;
         for (int i = 0; i < 256; i++) {
-            shelf = shelf.with(colliding(i), new EntityRecord(CODEC.rest("x".repeat(100))), true);
+            table = table.with(colliding(i), new EntityRecord(CODEC.rest("x".repeat(100))), true);
         }
         List<String> ids = List.of(colliding(3), "nobody", "");
 
         assertEquals(0, SliceTable.prefetch(Collections.nCopies(3, SliceTable.EMPTY), ids));
         assertEquals(
-                SliceTable.prefetch(List.of(shelf), ids.subList(0, 1)),
-                SliceTable.prefetch(Collections.nCopies(3, shelf), ids));
+                SliceTable.prefetch(List.of(table), ids.subList(0, 1)),
+                SliceTable.prefetch(Collections.nCopies(3, table), ids));
     }
 }

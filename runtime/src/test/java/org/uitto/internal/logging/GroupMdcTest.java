@@ -25,13 +25,13 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** Which group and node a line of the log is about. */
-class LogMarksTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+/** Tests that log lines carry their group and node in the MDC. */
+class GroupMdcTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Says in the log what it is told. */
-    private static final class Talkative extends ReplicatedBehavior<ActorRef<Done>, String, String> {
-        private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(Talkative.class);
+    /** Logs a line for each command. */
+    private static final class LoggingBehavior extends ReplicatedBehavior<ActorRef<Done>, String, String> {
+        private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(LoggingBehavior.class);
 
         @Override
         protected String emptyState() {
@@ -58,8 +58,7 @@ class LogMarksTest {
         }
     }
 
-    /** Keeps what is logged. */
-    private static final class Kept extends AppenderBase<ILoggingEvent> {
+    private static final class CapturingAppender extends AppenderBase<ILoggingEvent> {
         private final Queue<ILoggingEvent> events = new ConcurrentLinkedQueue<>();
 
         @Override
@@ -70,26 +69,26 @@ class LogMarksTest {
     }
 
     @Test
-    void handlersLinesSayTheirGroupAndNode() throws Exception {
-        Logger logger = (Logger) LoggerFactory.getLogger(Talkative.class);
-        Kept kept = new Kept();
-        kept.start();
-        logger.addAppender(kept);
+    void linesLoggedByHandlersCarryTheirGroupAndNode() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(LoggingBehavior.class);
+        CapturingAppender appender = new CapturingAppender();
+        appender.start();
+        logger.addAppender(appender);
         try (LoopbackCluster cluster = new LoopbackCluster(
                 ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\""), "a")) {
             ActorSystem<Void> a = cluster.startNode("a");
-            ActorRef<ActorRef<Done>> actor = Raft.get(a).start(ReplicatedActor.of("talk", Talkative::new));
+            ActorRef<ActorRef<Done>> actor = Raft.get(a).start(ReplicatedActor.of("talk", LoggingBehavior::new));
 
-            AskPattern.<ActorRef<Done>, Done>ask(actor, replyTo -> replyTo, PATIENCE, a.scheduler())
+            AskPattern.<ActorRef<Done>, Done>ask(actor, replyTo -> replyTo, TIMEOUT, a.scheduler())
                     .toCompletableFuture()
                     .get(60, TimeUnit.SECONDS);
 
-            Map<String, String> marks = kept.events.remove().getMDCPropertyMap();
-            assertEquals("talk", marks.get(GroupMdc.GROUP));
-            assertEquals("a", marks.get(GroupMdc.NODE));
-            assertTrue(kept.events.isEmpty());
+            Map<String, String> mdc = appender.events.remove().getMDCPropertyMap();
+            assertEquals("talk", mdc.get(GroupMdc.GROUP));
+            assertEquals("a", mdc.get(GroupMdc.NODE));
+            assertTrue(appender.events.isEmpty());
         } finally {
-            logger.detachAppender(kept);
+            logger.detachAppender(appender);
         }
     }
 }

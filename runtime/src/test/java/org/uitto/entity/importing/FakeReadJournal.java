@@ -18,43 +18,43 @@ import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQu
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A journal in memory as Pekko Persistence Query reads one, with what a test has written into it. */
-final class OldBook implements CurrentPersistenceIdsQuery, CurrentEventsByPersistenceIdQuery {
-    private static final Map<String, OldBook> ALL = new ConcurrentHashMap<>();
+/** An in-memory read journal for Pekko Persistence Query, which the test fills. */
+final class FakeReadJournal implements CurrentPersistenceIdsQuery, CurrentEventsByPersistenceIdQuery {
+    private static final Map<String, FakeReadJournal> ALL = new ConcurrentHashMap<>();
     private static final AtomicInteger COUNT = new AtomicInteger();
 
     private final String name = "book-" + COUNT.incrementAndGet();
 
-    /** By persistence id and number; an event adapter may have made several of one. */
+    /** Events by persistence id and sequence number. An event adapter may have split one event into several. */
     private final Map<String, NavigableMap<Long, List<?>>> histories = new ConcurrentSkipListMap<>();
 
-    /** Behind the first part of the event with this number reading fails, of whatever history. */
+    /** Reading fails after the first part of the event with this sequence number, for any persistence id. */
     private volatile long unreadable = Long.MAX_VALUE;
 
     private final Set<String> hidden = ConcurrentHashMap.newKeySet();
 
-    OldBook() {
+    FakeReadJournal() {
         ALL.put(name, this);
     }
 
-    static OldBook named(String name) {
+    static FakeReadJournal named(String name) {
         return Objects.requireNonNull(ALL.get(name));
     }
 
-    /** With these the plugin {@code old-book} reads it. */
+    /** Returns the settings with which the plugin {@code old-book} reads this journal. */
     Config settings() {
         return ConfigFactory.parseString(
-                "old-book { class = \"%s\", name = %s }".formatted(OldBookPlugin.class.getName(), name));
+                "old-book { class = \"%s\", name = %s }".formatted(FakeReadJournalProvider.class.getName(), name));
     }
 
-    /** Writes events behind those that are there. */
+    /** Appends events. */
     void write(String persistenceId, Object... events) {
         for (Object event : events) {
             writeAsOne(persistenceId, event);
         }
     }
 
-    /** Writes an event of which an adapter makes these. */
+    /** Appends one event that an adapter expands to {@code events}. */
     void writeAsOne(String persistenceId, Object... events) {
         NavigableMap<Long, List<?>> history =
                 histories.computeIfAbsent(persistenceId, id -> new ConcurrentSkipListMap<>());

@@ -24,8 +24,8 @@ import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.wire.LayoutCheck;
 
-/** What is said for backups and recoveries: a layout that changes needs another id. */
-class KeeperLayoutTest {
+/** Golden bytes of the backup and recovery messages. A changed format needs a new Kryo id. */
+class BackupProtocolSerializationTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(ConfigFactory.parseString("""
                     pekko.actor.provider = remote
@@ -66,7 +66,7 @@ class KeeperLayoutTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void standsAsItWasFirstWritten(Object value, int id, String hex) throws KryoSerializationException {
+    void matchesTheGoldenBytes(Object value, int id, String hex) throws KryoSerializationException {
         check.golden(value, id, hex);
     }
 }

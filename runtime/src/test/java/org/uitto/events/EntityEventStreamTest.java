@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 
-/** What a stream of several groups says of each, here of streams that the test makes. */
-class EntityStreamTest {
+/** Tests the per-group offsets of a stream that merges several groups, with stubbed sources. */
+class EntityEventStreamTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final EntityTypeKey<Object> KEY = EntityTypeKey.create(Object.class, "Thing");
 
@@ -34,7 +34,7 @@ class EntityStreamTest {
     }
 
     @Test
-    void whereEventsAreGoneThoseOfOtherGroupsAreNotSkipped() {
+    void missingEventsInOneGroupPreserveTheOtherOffsets() {
         EventsGoneException gone = new EventsGoneException("two", new EventOffset(7, 0), new EventOffset(70, 0));
         CompletableFuture<EventEnvelope<EntityEvent>> second = new CompletableFuture<>();
         AtomicInteger seen = new AtomicInteger();
@@ -46,7 +46,7 @@ class EntityStreamTest {
                         (group, offset) -> group.equals("two") ? Source.completionStage(second) : eventAfter(offset))
                 .runForeach(
                         event -> {
-                            if (seen.incrementAndGet() == 2) { // One of each other group.
+                            if (seen.incrementAndGet() == 2) { // One event from each of the other groups.
                                 second.completeExceptionally(gone);
                             }
                         },
@@ -54,7 +54,7 @@ class EntityStreamTest {
 
         CompletionException failure = assertThrows(
                 CompletionException.class, () -> read.toCompletableFuture().join());
-        EventsGoneException told = assertInstanceOf(EventsGoneException.class, failure.getCause());
-        assertEquals("70:5/70/9", told.oldest().toString());
+        EventsGoneException reported = assertInstanceOf(EventsGoneException.class, failure.getCause());
+        assertEquals("70:5/70/9", reported.oldest().toString());
     }
 }

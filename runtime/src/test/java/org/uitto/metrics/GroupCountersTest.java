@@ -15,29 +15,29 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 
-/** What is measured of a group's commits. */
-class GroupPulseTest {
+/** Tests the commit metrics of a group. */
+class GroupCountersTest {
     private final List<Long> commits = new ArrayList<>();
     private final LongAdder nodeEntries = new LongAdder();
     private long nowNanos;
-    private final GroupCounters pulse = new GroupCounters(commits::add, nodeEntries, () -> nowNanos);
+    private final GroupCounters counters = new GroupCounters(commits::add, nodeEntries, () -> nowNanos);
 
     private void moved(long lastIndex, long commitIndex, long atMillis) {
         nowNanos = TimeUnit.MILLISECONDS.toNanos(atMillis);
         LogPosition last = new LogPosition(1, lastIndex);
-        pulse.logMoved(new LogMoved(new GroupId("g"), new NodeId("a"), last, last, commitIndex));
+        counters.logMoved(new LogMoved(new GroupId("g"), new NodeId("a"), last, last, commitIndex));
     }
 
     private void leadWithOneEntryCommitted() {
         moved(0, 0, 0);
-        pulse.roleChanged(Role.CANDIDATE);
-        pulse.roleChanged(Role.LEADER);
+        counters.roleChanged(Role.CANDIDATE);
+        counters.roleChanged(Role.LEADER);
         moved(1, 0, 1);
         moved(1, 1, 2);
     }
 
     @Test
-    void aCommitTakesFromTheLogToTheMajority() {
+    void measuresCommitLatencyFromAppendToQuorum() {
         leadWithOneEntryCommitted();
 
         moved(4, 1, 100);
@@ -50,14 +50,14 @@ class GroupPulseTest {
         assertEquals(
                 List.of(30L, 5L),
                 commits.stream().map(TimeUnit.NANOSECONDS::toMillis).toList());
-        assertEquals(7, pulse.entries());
-        assertEquals(1, pulse.elections());
+        assertEquals(7, counters.entries());
+        assertEquals(1, counters.elections());
     }
 
     @Test
     void aGroupHasAHistogramOnceItIsWrittenTo() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        pulse.enableTimer(() -> Timer.builder("t").register(registry));
+        counters.enableTimer(() -> Timer.builder("t").register(registry));
         leadWithOneEntryCommitted();
         assertEquals(List.of(), registry.getMeters());
 
@@ -68,7 +68,7 @@ class GroupPulseTest {
     }
 
     @Test
-    void ofManyCommitsInAMomentOneIsMeasured() {
+    void samplesOneOfManyRapidCommits() {
         leadWithOneEntryCommitted();
 
         for (int i = 0; i < 10; i++) {
@@ -77,42 +77,42 @@ class GroupPulseTest {
         }
 
         assertEquals(1, commits.size());
-        assertEquals(11, pulse.entries());
+        assertEquals(11, counters.entries());
     }
 
-    /** After a start the node only knows that what is in its snapshot is committed. */
+    /** After a restart, the node knows only that its snapshot is committed. */
     @Test
-    void aLeaderCountsNothingThatItsLogHeldBefore() {
+    void aLeaderDoesNotCountEntriesFromBeforeItsElection() {
         moved(5_000, 1_000, 0);
-        pulse.roleChanged(Role.CANDIDATE);
-        pulse.roleChanged(Role.LEADER);
+        counters.roleChanged(Role.CANDIDATE);
+        counters.roleChanged(Role.LEADER);
         moved(5_001, 1_000, 10);
         moved(5_001, 5_001, 20);
         moved(5_003, 5_003, 30);
 
-        assertEquals(3, pulse.entries());
+        assertEquals(3, counters.entries());
         assertEquals(3, nodeEntries.sum());
     }
 
     @Test
-    void whatItHearsOfItsRoleIsNewerThanWhatSomebodySaw() {
+    void aRoleChangeOverridesTheInitialRole() {
         leadWithOneEntryCommitted();
-        pulse.roleChanged(Role.FOLLOWER);
-        pulse.initializeRole(Role.LEADER);
+        counters.roleChanged(Role.FOLLOWER);
+        counters.initializeRole(Role.LEADER);
         moved(9, 9, 200);
 
-        assertEquals(1, pulse.entries());
+        assertEquals(1, counters.entries());
     }
 
     @Test
-    void whatOthersCommitIsNotItsOwn() {
+    void aFollowerCountsNoCommits() {
         leadWithOneEntryCommitted();
         moved(2, 1, 100);
-        pulse.roleChanged(Role.FOLLOWER);
+        counters.roleChanged(Role.FOLLOWER);
 
         moved(9, 9, 200);
 
         assertEquals(List.of(), commits);
-        assertEquals(1, pulse.entries());
+        assertEquals(1, counters.entries());
     }
 }

@@ -22,8 +22,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.wire.LayoutCheck;
 
-/** What the host of entities is told and tells, and what is in its log and its snapshots: a layout that changes needs another id. */
-class EntityLayoutTest {
+/** Golden bytes of the entity host's commands, replies, events and snapshots. A changed format needs a new Kryo id. */
+class EntitySerializationTest {
     private static final ActorTestKit KIT = ActorTestKit.create(
             ConfigFactory.parseString("""
                     pekko.actor.provider = remote
@@ -82,11 +82,11 @@ class EntityLayoutTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void standsAsItWasFirstWritten(Object value, int id, String hex) throws KryoSerializationException {
+    void matchesTheGoldenBytes(Object value, int id, String hex) throws KryoSerializationException {
         check.golden(value, id, hex);
     }
 
-    /** Two entities in slot {@code 1}, one awake and one at rest. */
+    /** Two entities in slice {@code 1}, one active and one passivated. */
     private static Entities two() throws KryoSerializationException {
         return Entities.NONE
                 .with(1, "b", null, new EntityRecord(codec.rest(new Purse.Coins("b", 2, false))))
@@ -94,7 +94,7 @@ class EntityLayoutTest {
     }
 
     @Test
-    void aStateStandsAsItWasFirstWritten() throws KryoSerializationException {
+    void aStateMatchesTheGoldenBytes() throws KryoSerializationException {
         String hex = HexFormat.of().formatHex(codec.toBytes(two()));
 
         assertEquals("00800800028261b8090382610200" + "8262b80903826204" + "00" + "00".repeat(1022), hex);
@@ -102,7 +102,7 @@ class EntityLayoutTest {
     }
 
     @Test
-    void aPartOfATypeSaysWhichItIs() throws KryoSerializationException {
+    void aStateEncodesItsSliceRange() throws KryoSerializationException {
         Entities third = Entities.none(codec, new SliceRange(2, 3));
         String hex = HexFormat.of().formatHex(codec.toBytes(third));
 
@@ -118,7 +118,7 @@ class EntityLayoutTest {
     }
 
     @Test
-    void timersStandBeforeTheStateOfTheirEntity() throws KryoSerializationException {
+    void timersPrecedeTheStateOfTheirEntity() throws KryoSerializationException {
         Entities timed = two().with(
                         1, "a", two().find(1, "a"), new TimedEntityRecord(new Purse.Coins("a", 1, false), new long[] {
                             7, 5, 8, 3
@@ -137,7 +137,7 @@ class EntityLayoutTest {
     }
 
     @Test
-    void howFarEntitiesWereImportedStandsBehindThem() throws KryoSerializationException {
+    void importOffsetsFollowTheEntities() throws KryoSerializationException {
         Entities imported = two().withImport(1, "a", new ImportOffset("A|", 3, true))
                 .withImport(1, "c", new ImportOffset("A|", 4, false))
                 .withImport(2, "d", new ImportOffset("B|", 5, false));
@@ -154,7 +154,7 @@ class EntityLayoutTest {
     }
 
     @Test
-    void aDamagedStateIsAnError() throws KryoSerializationException {
+    void rejectsACorruptState() throws KryoSerializationException {
         check.truncations(two());
         check.mutations(two(), 1);
     }

@@ -13,9 +13,9 @@ import org.apache.pekko.ConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.uitto.ReplicatedActor;
 
-class PartTest {
+class SliceRangeTest {
     @Test
-    void eachSlotIsInOneGroupAndNoGroupHasManyMoreThanAnother() {
+    void partitionsTheSlicesEvenly() {
         for (int groups = 1; groups <= 128; groups++) {
             int count = groups;
             int next = 0;
@@ -35,7 +35,7 @@ class PartTest {
     }
 
     @Test
-    void theFirstGroupHasItsNameHoweverManyThereAreAndNoTwoTypesShareOne() {
+    void groupNamesAreUniqueAndTheFirstIsStable() {
         Set<String> names = new HashSet<>();
         for (String type : List.of("Purse", "2-Purse", "-2-Purse", "Purse2", "2", "x".repeat(80))) {
             EntityTypeKey<?> key = new EntityTypeKey<>(type);
@@ -43,14 +43,14 @@ class PartTest {
             for (int number = 0; number < 128; number++) {
                 String name = new SliceRange(number, 128).groupOf(key);
                 assertTrue(names.add(name), name);
-                ReplicatedActor.of(name, () -> new Purse("-")); // Refuses what can be no name.
+                ReplicatedActor.of(name, () -> new Purse("-")); // Throws for an invalid name.
             }
         }
         assertTrue(names.contains("entities3-Purse"));
     }
 
     @Test
-    void refusesNumbersThatCanNotBe() {
+    void rejectsInvalidGroupCounts() {
         assertThrows(IllegalArgumentException.class, () -> Purse.entity().withGroups(0));
         assertThrows(IllegalArgumentException.class, () -> Purse.entity().withGroups(129));
         ConfigurationException refusal = assertThrows(

@@ -18,8 +18,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Rehearsal;
 
-/** Old events are told to entities by hand, in the order and as often as an import might. */
-class ImportedEventsTest {
+/** Sends imported events directly to the entity host, with the reordering and duplication that an import may cause. */
+class ImportHandlerTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
 
     private final Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> host =
@@ -32,19 +32,19 @@ class ImportedEventsTest {
         KIT.shutdownTestKit();
     }
 
-    private Rehearsal.Outcome<EntityEvent, Entities> tell(EntityCommand<Purse.Command> command) {
+    private Rehearsal.Outcome<EntityEvent, Entities> handle(EntityCommand<Purse.Command> command) {
         var outcome = host.handle(all, command);
         all = outcome.state();
         return outcome;
     }
 
-    /** Tells anna events with the numbers behind {@code after}. */
-    private Rehearsal.Outcome<EntityEvent, Entities> bring(long after, Object... events) {
+    /** Imports events for anna, with the sequence numbers that follow {@code after}. */
+    private Rehearsal.Outcome<EntityEvent, Entities> importEvents(long after, Object... events) {
         List<OldEvent> old = new ArrayList<>();
         for (Object event : events) {
             old.add(new OldEvent(after + old.size() + 1, List.of(event)));
         }
-        return tell(new Import<>("anna", "Purse|", after, old, false, Rehearsal.asker()));
+        return handle(new Import<>("anna", "Purse|", after, old, false, Rehearsal.asker()));
     }
 
     private static ImportAnswer at(long upTo) {
@@ -57,8 +57,8 @@ class ImportedEventsTest {
     }
 
     @Test
-    void takesWhatIsNextAndNothingElse() {
-        var first = bring(0, new Purse.Changed(1), new Purse.Changed(2));
+    void acceptsOnlyTheNextSequenceNumber() {
+        var first = importEvents(0, new Purse.Changed(1), new Purse.Changed(2));
         assertEquals(
                 List.of(
                         new Happened("anna", new Purse.Changed(1)),
@@ -68,44 +68,44 @@ class ImportedEventsTest {
         assertEquals(at(2), first.reply());
 
         for (long after : new long[] {0, 1, 3}) {
-            var other = bring(after, new Purse.Changed(9));
+            var other = importEvents(after, new Purse.Changed(9));
             assertEquals(List.of(), other.events());
             assertEquals(at(2), other.reply());
         }
-        assertEquals(at(2), bring(0).reply(), "a question");
-        assertEquals(at(3), bring(2, new Purse.Changed(4)).reply());
+        assertEquals(at(2), importEvents(0).reply(), "an empty batch is a query");
+        assertEquals(at(3), importEvents(2, new Purse.Changed(4)).reply());
         assertEquals(7L, amount());
     }
 
     @Test
-    void oneThatHasEndedGoesOnOnlyWithItsOldEvents() {
-        bring(0, new Purse.Changed(1), new Purse.Burnt());
+    void aDeletedEntityResumesOnlyIfDeletedByTheImport() {
+        importEvents(0, new Purse.Changed(1), new Purse.Burnt());
         assertEquals(0, all.count());
-        assertEquals(at(2), bring(0).reply());
+        assertEquals(at(2), importEvents(0).reply());
 
-        assertEquals(at(3), bring(2, new Purse.Changed(4)).reply());
+        assertEquals(at(3), importEvents(2, new Purse.Changed(4)).reply());
         assertEquals(4L, amount());
-        tell(new ShardingEnvelope<>("anna", new Purse.Burn(Rehearsal.asker())));
+        handle(new ShardingEnvelope<>("anna", new Purse.Burn(Rehearsal.asker())));
 
         assertEquals(
                 new ImportAnswer(
                         3, Optional.of("The entity has persisted events of its own since event 3 was imported.")),
-                bring(3, new Purse.Changed(5)).reply());
+                importEvents(3, new Purse.Changed(5)).reply());
         assertEquals(0, all.count());
     }
 
     @Test
-    void howFarEachIsStaysInASnapshot() throws KryoSerializationException {
+    void importOffsetsSurviveASnapshot() throws KryoSerializationException {
         Entities none = all;
-        bring(0, new Purse.Changed(1));
-        tell(new Import<>(
+        importEvents(0, new Purse.Changed(1));
+        handle(new Import<>(
                 "bert",
                 "Wallet|",
                 0,
                 List.of(new OldEvent(7, List.of())),
                 false,
-                Rehearsal.asker())); // Nothing is left of him.
-        tell(new ShardingEnvelope<>("cleo", new Purse.Put(1, Rehearsal.asker())));
+                Rehearsal.asker())); // The adapter dropped his only event.
+        handle(new ShardingEnvelope<>("cleo", new Purse.Put(1, Rehearsal.asker())));
         KryoCodec codec = KryoCodec.get(KIT.system());
         byte[] bytes = codec.toBytes(all);
 
@@ -115,11 +115,11 @@ class ImportedEventsTest {
         assertEquals(2, read.count());
         assertArrayEquals(bytes, codec.toBytes(read));
         Entities before = all;
-        tell(new ShardingEnvelope<>("anna", new Purse.Put(0, Rehearsal.asker())));
-        assertNotEquals(before, all, "anna has gone on by herself");
+        handle(new ShardingEnvelope<>("anna", new Purse.Put(0, Rehearsal.asker())));
+        assertNotEquals(before, all, "anna has persisted an event of her own");
 
         for (String id : List.of("anna", "bert", "cleo")) {
-            tell(new EntityCommand.ForgetImport<>(id, Rehearsal.asker()));
+            handle(new EntityCommand.ForgetImport<>(id, Rehearsal.asker()));
         }
         assertArrayEquals(codec.toBytes(none.withRange(SliceRange.ALL)), codec.toBytes(all));
     }

@@ -13,9 +13,9 @@ import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
-class InquiryTest {
-    /** As a map looks from which something is taken while it is copied. */
-    private static final class Shrinking extends TreeMap<GroupId, ActorRef<ReplicaInput>> {
+class AdminClientTest {
+    /** Simulates a map that loses an entry while it is being copied. */
+    private static final class ShrinkingMap extends TreeMap<GroupId, ActorRef<ReplicaInput>> {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -25,12 +25,12 @@ class InquiryTest {
     }
 
     @Test
-    void groupsMayGoWhileANodeIsAsked() {
+    void toleratesAGroupStoppingDuringAStatusQuery() {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
         try {
-            AdminClient inquiry = new AdminClient(kit.system(), UittoSettings.of(kit.system()));
+            AdminClient client = new AdminClient(kit.system(), UittoSettings.of(kit.system()));
 
-            NodeReplicas status = inquiry.local(new Shrinking(), Duration.ofSeconds(1))
+            NodeReplicas status = client.local(new ShrinkingMap(), Duration.ofSeconds(1))
                     .toCompletableFuture()
                     .join();
 

@@ -14,16 +14,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.GroupId;
 
-/** How much a node logs when the same happens to many groups. */
-class FewLinesTest {
-    private record Later(Duration delay, Runnable task) {}
+/** Tests the rate limiting of log lines when the same event occurs in many groups. */
+class RateLimitedLoggerTest {
+    private record ScheduledTask(Duration delay, Runnable task) {}
 
-    private final List<Later> later = new ArrayList<>();
+    private final List<ScheduledTask> scheduled = new ArrayList<>();
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final Logger target = new LoggerContext().getLogger("target");
     private long nowNanos;
-    private final org.slf4j.Logger log =
-            new RateLimitedLogger(() -> nowNanos, (delay, task) -> later.add(new Later(delay, task))).on(target);
+    private final org.slf4j.Logger log = new RateLimitedLogger(
+                    () -> nowNanos, (delay, task) -> scheduled.add(new ScheduledTask(delay, task)))
+            .on(target);
 
     @BeforeEach
     void listen() {
@@ -36,17 +37,17 @@ class FewLinesTest {
         return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
-    private void tell(int count) {
+    private void logLines(int count) {
         for (int i = 1; i <= count; i++) {
             log.info("Node {} leads group {}, in term {}", "a", "g" + i, 7);
         }
     }
 
     @Test
-    void aFewAreLoggedAndTheRestIsCounted() {
-        tell(1000);
+    void logsTheFirstLinesAndCountsTheRest() {
+        logLines(1000);
         log.info("Something else");
-        later.remove(0).task().run();
+        scheduled.remove(0).task().run();
 
         assertEquals(
                 List.of(
@@ -59,12 +60,12 @@ class FewLinesTest {
     }
 
     @Test
-    void aRestlessGroupHidesNoOther() {
+    void aNoisyGroupSuppressesNoOther() {
         for (int i = 0; i < 10; i++) {
             log.info("Group {} has a leader", new GroupId("restless"));
         }
         log.info("Group {} has a leader", new GroupId("orders"));
-        later.remove(0).task().run();
+        scheduled.remove(0).task().run();
 
         assertEquals(5, lines().size());
         assertEquals(
@@ -75,23 +76,23 @@ class FewLinesTest {
     }
 
     @Test
-    void eachMomentHasAFewOfItsOwn() {
-        tell(3);
+    void theLimitResetsInEachWindow() {
+        logLines(3);
         nowNanos += Duration.ofSeconds(6).toNanos();
-        tell(3);
+        logLines(3);
 
         assertEquals(6, lines().size());
-        assertEquals(List.of(), later);
+        assertEquals(List.of(), scheduled);
     }
 
     @Test
-    void whatGoesOnIsToldLessAndLess() {
-        tell(5);
-        Duration first = later.get(0).delay();
-        later.remove(0).task().run();
-        tell(5);
+    void summariesBackOffWhileTheLinesContinue() {
+        logLines(5);
+        Duration first = scheduled.get(0).delay();
+        scheduled.remove(0).task().run();
+        logLines(5);
 
-        assertEquals(first.multipliedBy(2), later.get(0).delay());
+        assertEquals(first.multipliedBy(2), scheduled.get(0).delay());
     }
 
     @Test

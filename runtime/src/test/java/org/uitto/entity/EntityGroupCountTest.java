@@ -13,14 +13,17 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Rehearsal;
 
-/** Who says in how many groups a type is, and what each of these holds: by hand, with no group around it. */
-class DividedTypeTest {
+/**
+ * Tests how the group count of an entity type is decided, and which entities each group holds. Runs the handlers
+ * directly, without Raft.
+ */
+class EntityGroupCountTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
 
-    /** Whose slot the first of two groups has. */
+    /** An entity in the first of two groups. */
     private static final String FIRST = "anna";
 
-    /** Whose slot the second has. */
+    /** An entity in the second group. */
     private static final String SECOND = "bert";
 
     @AfterAll
@@ -28,7 +31,7 @@ class DividedTypeTest {
         KIT.shutdownTestKit();
     }
 
-    /** The first group of the type, led by a node that wants it in {@code groups}. */
+    /** Returns the first group of the type, led by a node that is configured for {@code groups} groups. */
     private static Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> first(int groups) {
         return Rehearsal.of(Purse.entity().host(KIT.system(), new HostSetup(null, groups, part -> {})));
     }
@@ -37,7 +40,7 @@ class DividedTypeTest {
         return new ShardingEnvelope<>(owner, new Purse.Put(5, Rehearsal.asker()));
     }
 
-    private static EntityCommand<Purse.Command> question(boolean settles) {
+    private static EntityCommand<Purse.Command> getGroups(boolean settles) {
         return new EntityCommand.GetGroups<>(settles, Rehearsal.asker());
     }
 
@@ -48,28 +51,28 @@ class DividedTypeTest {
     }
 
     @Test
-    void whoeverLeadsFirstSaysHowManyAndNobodyChangesIt() {
+    void theFirstLeaderFixesTheGroupCountPermanently() {
         var two = first(2);
-        assertEquals(0, two.handle(two.emptyState(), question(false)).reply());
+        assertEquals(0, two.handle(two.emptyState(), getGroups(false)).reply());
 
-        var said = two.handle(two.emptyState(), question(true));
+        var decided = two.handle(two.emptyState(), getGroups(true));
 
-        assertEquals(List.of(new EntityEvent.Divided(2)), said.events());
-        assertEquals(2, said.reply());
+        assertEquals(List.of(new EntityEvent.Divided(2)), decided.events());
+        assertEquals(2, decided.reply());
         for (int wanted : List.of(1, 2, 8)) {
-            var later = first(wanted).handle(said.state(), question(true));
+            var later = first(wanted).handle(decided.state(), getGroups(true));
             assertEquals(2, later.reply());
             assertEquals(List.of(), later.events());
         }
     }
 
     @Test
-    void aTypeThatHasEntitiesStaysTogetherWhateverIsWantedLater() {
+    void aTypeWithEntitiesKeepsItsSingleGroup() {
         var one = first(1);
         var begun = one.handle(one.emptyState(), put(SECOND));
         assertEquals(1, begun.events().size());
 
-        var later = first(4).handle(begun.state(), question(true));
+        var later = first(4).handle(begun.state(), getGroups(true));
 
         assertEquals(1, later.reply());
         assertEquals(List.of(), later.events());
@@ -77,7 +80,7 @@ class DividedTypeTest {
     }
 
     @Test
-    void aLeaderThatWantsSeveralDividesTheTypeBeforeAnythingHappens() {
+    void aLeaderSetsTheGroupCountBeforeAcceptingWrites() {
         var two = first(2);
         EntityCommand<Purse.Command> own = new EntityCommand.Ring<>("", 0);
 
@@ -99,7 +102,7 @@ class DividedTypeTest {
     @Test
     void aGroupRefusesEntitiesOfAnotherAndNamesIt() {
         var two = first(2);
-        Entities divided = two.handle(two.emptyState(), question(true)).state();
+        Entities divided = two.handle(two.emptyState(), getGroups(true)).state();
         assertEquals(5L, two.handle(divided, put(FIRST)).reply());
 
         for (EntityCommand<Purse.Command> command :
@@ -112,20 +115,20 @@ class DividedTypeTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> two.apply(divided, new EntityEvent.Happened(SECOND, new Purse.Changed(1))),
-                "its log would be another one's");
+                "the event belongs to the log of another group");
     }
 
     @Test
-    void snapshotsSayWhichPartTheyAre() throws KryoSerializationException {
+    void snapshotsRecordTheirSliceRange() throws KryoSerializationException {
         var two = first(2);
-        Entities unsaid = two.emptyState();
-        Entities divided = two.handle(unsaid, question(true)).state();
+        Entities undecided = two.emptyState();
+        Entities divided = two.handle(undecided, getGroups(true)).state();
         Entities some = two.handle(divided, put(FIRST)).state();
         SliceRange second = new SliceRange(1, 2);
         var other = Rehearsal.of(Purse.entity().host(KIT.system(), new HostSetup(second, 2, part -> {})));
         Entities others = other.handle(other.emptyState(), put(SECOND)).state();
 
-        for (Entities entities : List.of(unsaid, divided, some, other.emptyState(), others)) {
+        for (Entities entities : List.of(undecided, divided, some, other.emptyState(), others)) {
             KryoCodec codec = KryoCodec.get(KIT.system());
             byte[] bytes = codec.toBytes(entities);
             Entities read = (Entities) codec.fromBytes(227, bytes, 0, bytes.length);

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.tools.terminal.PretendedTerminal;
+import org.uitto.tools.terminal.PseudoTerminal;
 
 /** {@code top} with and without a terminal. */
 @Tag("thorough")
 @Timeout(600)
 class TopTest {
     private static final String TOP =
-            PretendedTerminal.JAVA + "org.uitto.samples.Operate top --timeout 60 --config \"$CLIENT\"";
+            PseudoTerminal.JAVA + "org.uitto.samples.Operate top --timeout 60 --config \"$CLIENT\"";
     private static final String ENTER_ALTERNATE_SCREEN = "\u001b[?1049h";
     private static final String LEAVE_ALTERNATE_SCREEN = "\u001b[?1049l";
 
@@ -32,7 +32,7 @@ class TopTest {
     void runsFullScreenOnATerminalAndPrintsOnceOtherwise() throws IOException, InterruptedException {
         try (NodeInThisProcess node = NodeInThisProcess.start(folder)) {
             String command = TOP + " > printed; stty -g > before; " + TOP + "; echo code $?; stty -g > after";
-            ProcessBuilder builder = PretendedTerminal.running(command, folder);
+            ProcessBuilder builder = PseudoTerminal.running(command, folder);
             builder.environment().put("CLIENT", node.client().toString());
             Process process = builder.start();
             String shown = readUntil(process.getInputStream(), "writes/s, healthy");

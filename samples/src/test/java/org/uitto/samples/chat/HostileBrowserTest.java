@@ -279,7 +279,7 @@ class HostileBrowserTest {
         if (!isClusterPage) {
             one.send("{\"t\":\"hello\",\"name\":\"Deaf\"}");
         }
-        one.neverWait();
+        one.setNonBlocking();
         return one;
     }
 }

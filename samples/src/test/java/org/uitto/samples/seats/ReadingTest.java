@@ -57,7 +57,7 @@ import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 
-/** Asks and reads as the pages show them, on a real node. */
+/** The asks and reads that the documentation shows, on a real node. */
 @Timeout(120)
 class ReadingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -116,7 +116,7 @@ class ReadingTest {
     }
 
     @Test
-    void saysWhetherItIsReady() throws Exception {
+    void servesReadinessAndLiveness() throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
         HttpServer server = HttpServer.create(address, 0);
@@ -194,7 +194,7 @@ class ReadingTest {
     }
 
     @Test
-    void aNoIsAFailureOfTheAsk() throws Exception {
+    void anErrorReplyFailsTheAsk() throws Exception {
         BlockingQueue<Ticket> printed = new LinkedBlockingQueue<>();
         ActorRef<TicketDesk.Print> printer = system.systemActorOf(
                 Behaviors.<TicketDesk.Print>receiveMessage(print -> {

@@ -27,7 +27,7 @@ import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 
-/** The seats, by hand and on simulated nodes. */
+/** The seats, in the synchronous test kit and on simulated nodes. */
 class SeatsTest {
     private static final Clock MIDNIGHT = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
 
@@ -44,7 +44,7 @@ class SeatsTest {
     }
 
     @Test
-    void sellsToNobodyElse() {
+    void sellsOnlyToTheHolder() {
         ReplicatedBehaviorTestKit<Command, Event, State> seats =
                 ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, ticket -> {}));
         State held = seats.apply(seats.emptyState(), new Held("12a", "Ann", Instant.MAX));
@@ -57,7 +57,7 @@ class SeatsTest {
     }
 
     @Test
-    void aSeatIsFreeAgainAlsoWhenItsLeaderIsLost() {
+    void aHoldExpiresEvenAfterAFailover() {
         ReplicatedTestKit.of("seats", () -> new Seats(MIDNIGHT, ticket -> {}))
                 .script(run -> {
                     run.<StatusReply<String>>done("ann", replyTo -> new Hold("12a", "Ann", replyTo));
@@ -75,7 +75,7 @@ class SeatsTest {
     }
 
     @Test
-    void tellsThePrinterUntilItAnswers() {
+    void retriesPrintingUntilItIsConfirmed() {
         List<Ticket> printed = new ArrayList<>();
         ReplicatedTestKit.of("seats", () -> new Seats(MIDNIGHT, printed::add))
                 .script(run -> {

@@ -1,4 +1,4 @@
-/** Tests of the seats, parts of which are on the pages of the documentation. */
+/** Tests of the seats example. The documentation quotes parts of them. */
 @NullMarked
 package org.uitto.samples.seats;
 

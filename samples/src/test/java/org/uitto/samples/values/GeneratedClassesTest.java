@@ -50,7 +50,7 @@ import org.uitto.tools.server.LoopbackPorts;
  * be read back may be refused.
  */
 final class GeneratedClassesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int CASES = 57;
     private static final int NODES = 3;
     private static final int READ = -1;
@@ -211,18 +211,18 @@ final class GeneratedClassesTest {
         return target.isEntity()
                 ? ClusterSharding.get(node)
                         .entityRefFor(keyOf(target), "one")
-                        .ask(replyTo -> new Request(number, replyTo), PATIENCE)
+                        .ask(replyTo -> new Request(number, replyTo), TIMEOUT)
                 : AskPattern.ask(
                         Raft.get(node).ref(Request.class, target.name()),
                         replyTo -> new Request(number, replyTo),
-                        PATIENCE,
+                        TIMEOUT,
                         node.scheduler());
     }
 
     private void takeSnapshots(GeneratedCase target) {
         for (int node = 0; node < NODES; node++) {
             SnapshotOutcome outcome = operations()
-                    .takeSnapshot(groupOf(target), contact(node), PATIENCE)
+                    .takeSnapshot(groupOf(target), contact(node), TIMEOUT)
                     .toCompletableFuture()
                     .join();
             assertEquals(Optional.empty(), outcome.trouble(), target::toString);
@@ -234,7 +234,7 @@ final class GeneratedClassesTest {
         Optional<NodeId> before = leaderOf(target);
         await(() -> {
             var outcome = operations()
-                    .transferLeadership(groupOf(target), Optional.empty(), PATIENCE)
+                    .transferLeadership(groupOf(target), Optional.empty(), TIMEOUT)
                     .toCompletableFuture()
                     .join();
             return outcome.leader().isPresent() && !outcome.leader().equals(before);
@@ -243,7 +243,7 @@ final class GeneratedClassesTest {
 
     private Optional<NodeId> leaderOf(GeneratedCase target) {
         return operations()
-                .status(groupOf(target), contact(0), PATIENCE)
+                .status(groupOf(target), contact(0), TIMEOUT)
                 .toCompletableFuture()
                 .join()
                 .group()
@@ -251,7 +251,7 @@ final class GeneratedClassesTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < deadlineNanos, "The leader did not change in time");
         }

@@ -51,12 +51,15 @@ import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 
-/** {@code docs/reference/metrics.md} lists the meters that there are, and what is shipped for Prometheus and Grafana asks for no others. */
+/**
+ * {@code docs/reference/metrics.md} lists exactly the meters that exist, and the shipped Prometheus alerts and Grafana
+ * dashboard use no others.
+ */
 @Timeout(300)
 class MetricsPageTest {
     private static final String PAGE = "docs/reference/metrics.md";
 
-    /** There with TLS. */
+    /** Present only with TLS. */
     private static final String CERTIFICATE = "uitto_node_certificate_end_seconds";
 
     /** Present only while an entity has failed; EntityFailureTest checks it. */
@@ -121,7 +124,7 @@ class MetricsPageTest {
         }
     }
 
-    private static Map<String, Set<String>> onThePage() throws IOException {
+    private static Map<String, Set<String>> documented() throws IOException {
         Map<String, Set<String>> all = new TreeMap<>();
         for (Matcher row = ROW.matcher(Files.readString(Path.of("..", PAGE))); row.find(); ) {
             all.put(row.group(1), found(QUOTED, row.group(2)));
@@ -164,19 +167,19 @@ class MetricsPageTest {
     }
 
     @Test
-    void theMetersAreThoseOnThePage() throws IOException {
-        Map<String, Set<String>> onThePage = onThePage();
-        assertEquals(Set.of("cluster", "node"), onThePage.remove(CERTIFICATE));
-        assertEquals(Set.of("cluster", "node", "group", "entity", "event"), onThePage.remove(FAILED_ENTITY));
+    void theServedMetersMatchTheDocumentation() throws IOException {
+        Map<String, Set<String>> documented = documented();
+        assertEquals(Set.of("cluster", "node"), documented.remove(CERTIFICATE));
+        assertEquals(Set.of("cluster", "node", "group", "entity", "event"), documented.remove(FAILED_ENTITY));
 
-        await(() -> served().keySet().containsAll(onThePage.keySet()), "all of " + onThePage.keySet());
+        await(() -> served().keySet().containsAll(documented.keySet()), "all of " + documented.keySet());
 
-        assertEquals(onThePage, served());
+        assertEquals(documented, served());
     }
 
     @Test
-    void dashboardAndAlertsAskForMetersThatThereAre() throws IOException {
-        Set<String> known = onThePage().keySet();
+    void dashboardAndAlertsUseOnlyExistingMeters() throws IOException {
+        Set<String> known = documented().keySet();
         for (String file : List.of("grafana-dashboard.json", "prometheus-alerts.yml")) {
             Set<String> asked = found(Pattern.compile("\\b(uitto_\\w+)"), Files.readString(Path.of("../config", file)));
             asked.removeIf(series -> known.contains(series) || known.contains(meter(series)));
@@ -184,10 +187,10 @@ class MetricsPageTest {
         }
     }
 
-    /** With Prometheus' tool at hand, such as that of Debian's package. */
+    /** Requires {@code promtool}, for example from Debian's Prometheus package. */
     @Test
     @Tag("thorough")
-    void alertsRingWhenTheyShould() throws IOException, InterruptedException {
+    void alertsFireWhenTheyShould() throws IOException, InterruptedException {
         Optional<Path> tool = Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator, -1))
                 .map(folder -> Path.of(folder, "promtool"))
                 .filter(Files::isExecutable)
@@ -204,7 +207,7 @@ class MetricsPageTest {
     }
 
     @Test
-    void eachAlertHasItsHeading() throws IOException {
+    void eachAlertHasARunbookSection() throws IOException {
         String operations = Files.readString(Path.of("../docs/operate/runbook.md"));
         Set<String> alerts =
                 found(Pattern.compile("alert: (\\w+)"), Files.readString(Path.of("../config/prometheus-alerts.yml")));
@@ -213,7 +216,7 @@ class MetricsPageTest {
     }
 
     @Test
-    void aNodeServesThemToWhoeverKnowsItsAddress() throws IOException {
+    void servesMetricsOnlyForKnownHostNames() throws IOException {
         WebAddress address = new WebAddress("127.0.0.1", LoopbackPorts.one());
         ActorSystem<Void> node = NODES.get(0);
         WebServer.serve(
@@ -251,7 +254,7 @@ class MetricsPageTest {
 
     @Tag("thorough")
     @Test
-    void pekkoManagementSaysWhetherTheNodeIsReadyAndLive() {
+    void pekkoManagementReportsReadinessAndLiveness() {
         String own = PekkoManagement.get(Adapter.toClassic(NODES.get(0)))
                 .start()
                 .toCompletableFuture()
@@ -262,9 +265,9 @@ class MetricsPageTest {
         await(() -> statusOf(own + "/alive") == 200, own + "/alive");
     }
 
-    /** As the page has it. */
+    /** The example in the documentation. */
     @Test
-    void oneLineBindsThem() {
+    void bindRegistersMetersAndCloseRemovesThem() {
         ActorSystem<Void> system = NODES.get(0);
 
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -22,18 +22,18 @@ import org.uitto.samples.docs.OneNode;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tracing.UittoTracing;
 
-/** Whoever starts a node or a command with OpenTelemetry's agent gets traces, and has nothing to set. */
+/** A node or a client that is started with the OpenTelemetry agent is traced without any configuration. */
 @Tag("thorough")
 @Timeout(180)
 class AgentTracesTest {
     @BeforeEach
-    void beginAsTheAgentDoes() {
+    void registerGlobalOpenTelemetry() {
         GlobalOpenTelemetry.resetForTest();
         GlobalOpenTelemetry.set(OpenTelemetry.noop());
     }
 
     @AfterEach
-    void end() {
+    void resetGlobalOpenTelemetry() {
         GlobalOpenTelemetry.resetForTest();
     }
 
@@ -44,11 +44,12 @@ class AgentTracesTest {
     @Test
     void aNodeIsTraced(@TempDir Path folder) throws Exception {
         Config settings = OneNode.settings(folder);
-        CompletableFuture<String> said = new CompletableFuture<>();
+        CompletableFuture<String> started = new CompletableFuture<>();
         ActorSystem<NodeGuardian.Input> node = ActorSystems.start(
-                settings, NodeGuardian.create(List.of(SampleActor.COUNTER), new CompletableFuture<>(), said::complete));
+                settings,
+                NodeGuardian.create(List.of(SampleActor.COUNTER), new CompletableFuture<>(), started::complete));
         try {
-            said.get(2, TimeUnit.MINUTES);
+            started.get(2, TimeUnit.MINUTES);
             assertIsTraced(node);
         } finally {
             ActorSystems.stop(node);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 
 /** The warning about a port that is open to the network. */
 class ServiceCommandTest {
-    /** Ends where a service would begin to listen. */
+    /** Fails at the point where a service would start listening. */
     @Command
     private static final class NeverListening extends ServiceCommand {
         private final String settings;

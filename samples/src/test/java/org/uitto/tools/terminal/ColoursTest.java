@@ -15,18 +15,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a command prints on a terminal may be coloured, and nothing else. */
+/** Output is coloured only on a terminal. */
 @Timeout(300)
 class ColoursTest {
-    private static final String WRONG = PretendedTerminal.JAVA + "org.uitto.samples.Main status --wrong";
-    private static final String HELP = PretendedTerminal.JAVA + "org.uitto.samples.Main --help";
+    private static final String WRONG = PseudoTerminal.JAVA + "org.uitto.samples.Main status --wrong";
+    private static final String HELP = PseudoTerminal.JAVA + "org.uitto.samples.Main --help";
     private static final String COLOUR = "\u001b[";
 
     @TempDir
     private Path folder;
 
     @Test
-    void whoSetsNoColorGetsNone() {
+    void noColorAndADumbTerminalDisableColours() {
         assertTrue(Colours.areEnabled(Map.of("TERM", "xterm")));
         assertTrue(Colours.areEnabled(Map.of("NO_COLOR", "")));
         assertFalse(Colours.areEnabled(Map.of("NO_COLOR", "1")));
@@ -49,9 +49,9 @@ class ColoursTest {
         }
     }
 
-    /** What a person sees who types {@code command}. */
+    /** Runs {@code command} on a pseudo-terminal and returns its output. */
     private String onATerminal(String command) throws IOException, InterruptedException {
-        Process process = PretendedTerminal.running(command, folder)
+        Process process = PseudoTerminal.running(command, folder)
                 .redirectInput(new File("/dev/null"))
                 .start();
         String shown = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

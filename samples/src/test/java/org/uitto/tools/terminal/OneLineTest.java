@@ -15,13 +15,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What becomes of text that would steer a terminal, or pass for another line. */
+/** Escaping of text that could control a terminal or forge a line. */
 class OneLineTest {
     private static final String HOSTILE = "a\u001b[2J\r\nb\t\u0007\u0000\u007f\u009b1m\u2028\u202ec\u2066";
     private static final String SHOWN = "a\\u001b[2J\\r\\nb\\t\\u0007\\u0000\\u007f\\u009b1m\\u2028\\u202ec\\u2066";
 
     @Test
-    void showsWhatATerminalWouldObey() {
+    void escapesControlCharacters() {
         assertEquals(SHOWN, OneLine.of(HOSTILE));
     }
 
@@ -33,7 +33,7 @@ class OneLineTest {
     }
 
     @Test
-    void leavesJsonItsMeaning() throws IOException {
+    void preservesTheMeaningOfJson() throws IOException {
         ObjectMapper json = new ObjectMapper();
 
         String line = OneLine.of(json.writeValueAsString(HOSTILE));

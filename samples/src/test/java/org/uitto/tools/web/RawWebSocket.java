@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
-/** A WebSocket by hand, for browsers that do what no browser does: ask and never read, say. */
+/** A minimal WebSocket client for simulating misbehaving browsers, such as one that sends requests and never reads. */
 public final class RawWebSocket implements AutoCloseable {
     private final SocketChannel channel;
 
@@ -16,7 +16,7 @@ public final class RawWebSocket implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Asks {@code address} for {@code path} as a page of its own does, and reads nothing. Little fits into its receive buffer. */
+    /** Sends a same-origin upgrade request for {@code path} and reads nothing. The receive buffer is small. */
     public static RawWebSocket connect(WebAddress address, String path) throws IOException {
         SocketChannel channel = SocketChannel.open();
         channel.setOption(StandardSocketOptions.SO_RCVBUF, 4096);
@@ -27,8 +27,8 @@ public final class RawWebSocket implements AutoCloseable {
         return new RawWebSocket(channel);
     }
 
-    /** From here on what does not fit into the send buffer is not sent. */
-    public void neverWait() throws IOException {
+    /** Switches to non-blocking mode: data that does not fit into the send buffer is dropped. */
+    public void setNonBlocking() throws IOException {
         channel.configureBlocking(false);
     }
 

@@ -1,4 +1,4 @@
-/** Tests over the web. */
+/** Tests of the web server. */
 @NullMarked
 package org.uitto.tools.web;
 

@@ -14,7 +14,7 @@ import org.uitto.tools.terminal.BrokenPipeException;
 
 class RecordLinesTest {
     @Test
-    void endWhenNobodyReadsThemAnyMore() throws IOException {
+    void throwsWhenTheOutputIsClosed() throws IOException {
         Writer closed = Writer.nullWriter();
         closed.close();
         JournalRecord found =

@@ -24,25 +24,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.tools.commandline.SettingsRefused;
 
-/** Which backups are made into a folder, and which stay. */
+/** The choice between full and incremental backups, and their retention. */
 class BackupScheduleTest {
     @TempDir
     private Path folder = Path.of("");
 
-    /** The earlier backup that each went on from, in the order in which they were made. */
-    private final List<Optional<Path>> earlier = new ArrayList<>();
+    /** The base of each backup, in creation order. Empty for a full backup. */
+    private final List<Optional<Path>> bases = new ArrayList<>();
 
-    private boolean write(Path file, Optional<Path> since, int allBytes, int laterBytes) {
+    private boolean write(Path file, Optional<Path> since, int fullBytes, int incrementalBytes) {
         try {
-            Files.write(file, new byte[since.isEmpty() ? allBytes : laterBytes]);
-            earlier.add(since);
+            Files.write(file, new byte[since.isEmpty() ? fullBytes : incrementalBytes]);
+            bases.add(since);
             return true;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** A backup of these groups, in which nothing has happened yet. */
+    /** Writes a valid backup of these groups, all empty. */
     private static boolean write(Path file, String... groups) {
         HexFormat hex = HexFormat.of();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -82,25 +82,25 @@ class BackupScheduleTest {
     }
 
     @Test
-    void goesOnFromTheLastUntilAnotherOfAllIsWorthIt() throws IOException {
+    void takesIncrementalBackupsUntilTheyOutgrowTheFullOne() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 2, Duration.ZERO);
 
         for (int i = 0; i < 12; i++) {
             schedule.createNext((file, since) -> write(file, since, 100, 40));
         }
 
-        // 40, 80 and 120 bytes later a new one begins: after three that go on from the first.
+        // A new full backup follows three incremental ones, when their total of 120 bytes exceeds its 100.
         assertEquals(
                 List.of(true, false, false, false, true, false, false, false, true, false, false, false),
-                earlier.stream().map(Optional::isEmpty).toList());
+                bases.stream().map(Optional::isEmpty).toList());
         List<Path> left = files();
-        assertEquals(8, left.size(), "of the three, the first is gone with all that go on from it");
+        assertEquals(8, left.size(), "the oldest of three full backups is deleted with its incremental ones");
         assertTrue(left.get(0).toString().endsWith("-all.uitto"));
-        assertEquals(left.get(6), earlier.get(11).orElseThrow());
+        assertEquals(left.get(6), bases.get(11).orElseThrow());
     }
 
     @Test
-    void theLastFileWithAGroupStaysThoughNoneOfAllHasIt() throws IOException {
+    void keepsTheLastBackupThatContainsAGroup() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 1, Duration.ZERO);
         schedule.createNext((file, since) -> write(file, "lasting"));
         schedule.createNext((file, since) -> write(file, "brief", "lasting"));
@@ -110,12 +110,12 @@ class BackupScheduleTest {
             schedule.createNext((file, since) -> since.isEmpty() && write(file, "lasting"));
         }
 
-        assertEquals(3, files().size(), "of those that came later only the newest is kept");
+        assertEquals(3, files().size(), "only the newest of the later backups is kept");
         assertEquals(first, files().subList(0, 2));
     }
 
     @Test
-    void whatFailsCostsNoOlderOne() throws IOException {
+    void aFailedBackupDeletesNoOlderOne() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 1, Duration.ZERO);
         Files.writeString(folder.resolve("notes.txt"), "of somebody else");
         schedule.createNext((file, since) -> write(file, since, 100, 200));
@@ -125,21 +125,21 @@ class BackupScheduleTest {
 
         assertEquals(3, files().size());
         schedule.createNext((file, since) -> write(file, since, 100, 200));
-        assertEquals(2, files().size(), "the notes and one of all");
+        assertEquals(2, files().size(), "the notes and one full backup");
     }
 
     @Test
-    void allIsWrittenAnewIfTheEarlierOneIsOfNoUse() throws IOException {
+    void fallsBackToAFullBackupIfTheBaseIsUnusable() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 7, Duration.ZERO);
         schedule.createNext((file, since) -> write(file, since, 100, 10));
 
         schedule.createNext((file, since) -> since.isEmpty() && write(file, since, 100, 10));
 
-        assertEquals(List.of(Optional.empty(), Optional.empty()), earlier);
+        assertEquals(List.of(Optional.empty(), Optional.empty()), bases);
     }
 
     @Test
-    void goesOnInOrderThoughTheClockWasAheadForOne() throws IOException {
+    void keepsTheOrderAfterABackupWithAFutureTimestamp() throws IOException {
         Path ahead = Files.write(folder.resolve("29991231-235959-999-all.uitto"), new byte[100]);
         Files.writeString(folder.resolve("x-all.uitto"), "of somebody else");
         BackupSchedule schedule = new BackupSchedule(folder, 1, Duration.ZERO);
@@ -148,13 +148,13 @@ class BackupScheduleTest {
             schedule.createNext((file, since) -> write(file, since, 100, 60));
         }
 
-        assertEquals(Optional.of(ahead), earlier.get(0));
-        assertEquals(Optional.empty(), earlier.get(2));
-        assertEquals(2, files().size(), "the newest and that of somebody else");
+        assertEquals(Optional.of(ahead), bases.get(0));
+        assertEquals(Optional.empty(), bases.get(2));
+        assertEquals(2, files().size(), "the newest backup and the unrelated file");
     }
 
     @Test
-    void halfBackupsGoUnlessSomebodyWritesThem() throws IOException {
+    void deletesPartialBackupsUnlessTheyAreLocked() throws IOException {
         Files.writeString(folder.resolve("20260102-030405-678-all.uitto.part"), "killed");
         Path other = Files.writeString(folder.resolve("monday.uitto.part"), "of somebody else");
         Path written = folder.resolve("20260102-030405-679-all.uitto.part");
@@ -168,7 +168,7 @@ class BackupScheduleTest {
     }
 
     @Test
-    void aFolderThatIsNotThereIsNotMade() {
+    void rejectsAMissingFolder() {
         assertThrows(SettingsRefused.class, () -> new BackupSchedule(folder.resolve("no"), 1, Duration.ZERO));
     }
 }

@@ -11,10 +11,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.uitto.tools.commandline.ExitCode;
 
-/** What {@code top} makes of keys. */
+/** The keyboard input and the exit code of {@code top}. */
 class TopCommandTest {
     @Test
-    void whatIsTypedAfterQIsLeftToTheShell() throws Exception {
+    void leavesInputAfterQToTheShell() throws Exception {
         InputStream typed = new ByteArrayInputStream("nsqls\n".getBytes(StandardCharsets.US_ASCII));
         List<Integer> pressed = new ArrayList<>();
 
@@ -25,7 +25,7 @@ class TopCommandTest {
     }
 
     @Test
-    void whoQuitsBeforeAnybodyAnsweredIsNotToldThatAllIsWell() {
+    void quittingBeforeTheFirstReplyIsAFailure() {
         assertEquals(ExitCode.FAILED, TopCommand.exitCode(Optional.empty()));
     }
 }

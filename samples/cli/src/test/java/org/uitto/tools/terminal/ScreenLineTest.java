@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 import org.uitto.tools.terminal.ScreenLine.Style;
 
-/** Whatever a line says, it stays one line of the terminal's width. */
+/** Any text is rendered as one line that fits the terminal's width. */
 class ScreenLineTest {
     @Test
-    void textOfUsersDoesNotSteerTheTerminal() {
+    void escapesControlCharactersAndTruncates() {
         ScreenLine line = ScreenLine.plain("a\u001b[2J\nb");
 
         assertEquals("a\\u001b[2J\\nb", line.render(80, true));
@@ -16,7 +16,7 @@ class ScreenLineTest {
     }
 
     @Test
-    void onlyWhoWantsColoursGetsThem() {
+    void usesColoursOnlyIfEnabled() {
         ScreenLine line = new ScreenLine("wrong", Style.PROBLEM);
 
         assertEquals("\u001b[31mwro\u001b[0m", line.render(3, true));

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StandardOutputTest {
     @ParameterizedTest
     @CsvSource({"false, 1", "true, 0"})
-    void saysOnceThatADiskIsFullAndNothingOfWhoHangsUp(boolean isPipe, int lines) {
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
+    void reportsAWriteErrorOnceButNotABrokenPipe(boolean isPipe, int lines) {
+        ByteArrayOutputStream reported = new ByteArrayOutputStream();
         OutputStream failing = new OutputStream() {
             @Override
             public void write(int value) throws IOException {
@@ -23,12 +23,12 @@ class StandardOutputTest {
             }
         };
 
-        try (PrintStream errors = new PrintStream(said, true, StandardCharsets.UTF_8)) {
+        try (PrintStream errors = new PrintStream(reported, true, StandardCharsets.UTF_8)) {
             OutputStream output = new StandardOutput(failing, errors, isPipe);
             assertThrows(IOException.class, () -> output.write('a'));
             assertThrows(IOException.class, () -> output.write('b'));
         }
 
-        assertEquals(lines, said.toString(StandardCharsets.UTF_8).lines().count());
+        assertEquals(lines, reported.toString(StandardCharsets.UTF_8).lines().count());
     }
 }

@@ -7,19 +7,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which name was meant. */
+/** "Did you mean" suggestions. */
 class NearestNameTest {
     private static final List<String> KNOWN = List.of("counter", "orders", "node-1", "node-2", "a");
 
     @ParameterizedTest
     @CsvSource({"countr, counter", "Counter, counter", "conuter, counter", "order, orders"})
-    void aNameThatDiffersLittleIsMeant(String wanted, String meant) {
+    void suggestsASimilarName(String wanted, String meant) {
         assertEquals(" Did you mean " + meant + "?", NearestName.didYouMean(wanted, KNOWN));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"counter", "none-such", "node-3", "b", "accounts"})
-    void elseNothingIsGuessed(String wanted) {
+    void suggestsNothingForExactDistantOrAmbiguousNames(String wanted) {
         assertEquals("", NearestName.didYouMean(wanted, KNOWN));
     }
 }

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pages have no login: whoever opens them to the network is told so. No port is opened here. */
+/** The web pages are unauthenticated, so exposing them to the network causes a warning. These tests open no port. */
 class WebSettingsTest {
-    private static Optional<String> opening(String settings) {
+    private static Optional<String> warningFor(String settings) {
         Config config =
                 ConfigFactory.parseString("uitto-web { " + settings + " }").withFallback(ConfigFactory.load());
         return WebSettings.of(config, "a").exposureWarning(config);
@@ -24,17 +24,18 @@ class WebSettingsTest {
                     addresses { a = "127.0.0.1:7361" }, bind-hostname = "0.0.0.0"      | uitto-web.bind-hostname | at every address of this machine,
                     addresses { a = "10.1.2.3:7361" }, actions = on                    | uitto-web.addresses     | including its leadership transfer
                     """)
-    void pagesThatAreOpenToTheNetworkAreSaid(String settings, String setting, String what) {
-        String said = opening(settings).orElse("nothing");
+    void warnsOfPagesExposedToTheNetwork(String settings, String setting, String what) {
+        String warning = warningFor(settings).orElse("nothing");
 
-        assertTrue(said.startsWith(setting + " ("), said);
-        assertTrue(said.contains(what), said);
-        assertTrue(said.contains("uitto-web.bind-hostname = \"127.0.0.1\""), said);
+        assertTrue(warning.startsWith(setting + " ("), warning);
+        assertTrue(warning.contains(what), warning);
+        assertTrue(warning.contains("uitto-web.bind-hostname = \"127.0.0.1\""), warning);
     }
 
     @Test
     void pagesOnLoopbackNeedNoWarning() {
-        assertEquals(Optional.empty(), opening("addresses { a = \"127.0.0.1:7361\", b = \"10.1.2.3:7361\" }"));
-        assertEquals(Optional.empty(), opening("addresses { a = \"10.1.2.3:7361\" }, bind-hostname = \"127.0.0.1\""));
+        assertEquals(Optional.empty(), warningFor("addresses { a = \"127.0.0.1:7361\", b = \"10.1.2.3:7361\" }"));
+        assertEquals(
+                Optional.empty(), warningFor("addresses { a = \"10.1.2.3:7361\" }, bind-hostname = \"127.0.0.1\""));
     }
 }

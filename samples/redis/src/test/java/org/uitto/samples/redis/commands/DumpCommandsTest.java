@@ -28,15 +28,15 @@ class DumpCommandsTest {
         "ZADD k 2 a 1.5 b, ZRANGE copy 0 -1 WITHSCORES, b 1.5 a 2",
         "XADD k 1-1 a b, XRANGE copy - +, 1-1 a b"
     })
-    void restoresWhatItHasDumped(String make, String look, String expected) {
+    void restoresItsOwnDumps(String make, String query, String expected) {
         redis.lines(make);
         Reply.Bulk dump = (Reply.Bulk) redis.run("DUMP", "k");
 
         assertEquals(Reply.OK, restore("copy", dump.value()));
-        assertEquals(expected, redis.lines(look));
+        assertEquals(expected, redis.lines(query));
         assertTrue(CommandRunner.show(restore("copy", dump.value())).startsWith("BUSYKEY"));
-        Bytes damaged = dump.value().slice(1, dump.value().length());
-        assertEquals("ERR DUMP payload version or checksum are wrong", CommandRunner.show(restore("other", damaged)));
+        Bytes corrupt = dump.value().slice(1, dump.value().length());
+        assertEquals("ERR DUMP payload version or checksum are wrong", CommandRunner.show(restore("other", corrupt)));
     }
 
     /** Dumped by Debian's Redis 7.0.15. */
@@ -54,32 +54,33 @@ class DumpCommandsTest {
         "130110000000000000000100000000000000013838000000160002010101010181610200010301000100018162020401020101010001816302040100010201000101018178028163020601ff0203010201010103010167030103020000000000000001000000000000000101731f96a2010000010000000000000003000000000000000101731f96a2010000010203616e6e01731f96a2010000010000000000000003000000000000000103626f6201731f96a201000001000000000000000100000000000000010a00e58e27a29775fe51,"
                 + " XPENDING k g, 2 1-1 3-1 ann 1 bob 1"
     })
-    void restoresWhatRedisHasDumped(String dump, String look, String expected) {
+    void restoresDumpsOfRedis70(String dump, String query, String expected) {
         assertEquals(Reply.OK, restore("k", Bytes.wrap(HexFormat.of().parseHex(dump))));
-        assertEquals(expected, redis.lines(look));
+        assertEquals(expected, redis.lines(query));
     }
 
-    /** With the checksum that belongs to it. */
-    private static Bytes sealed(Bytes content) {
+    /** Appends the correct checksum. */
+    private static Bytes withChecksum(Bytes content) {
         long sum = Long.reverseBytes(DumpCommands.checksum(content));
         return content.plus(
                 Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(sum).array()));
     }
 
-    /** What Redis 7.2 has in another form than 7.0. */
+    /** Encodings that changed between Redis 7.0 and 7.2. */
     @ParameterizedTest
     @CsvSource({
         "14141400000004008161020101816202f290eefe04ff0b00, SISMEMBER k -70000, 1",
         "150110000000000000000100000000000000013838000000160002010101010181610200010301000100018162020401020101010001816302040100010201000101018178028163020601ff0203010201010103010167030103020000000000000001000000000000000101731f96a2010000010000000000000003000000000000000101731f96a2010000010203616e6e01731f96a201000001731f96a2010000010000000000000003000000000000000103626f6201731f96a201000001731f96a201000001000000000000000100000000000000010b00,"
                 + " XPENDING k g, 2 1-1 3-1 ann 1 bob 1"
     })
-    void restoresWhatLaterVersionsHaveDumped(String content, String look, String expected) {
-        assertEquals(Reply.OK, restore("k", sealed(Bytes.wrap(HexFormat.of().parseHex(content)))));
-        assertEquals(expected, redis.lines(look));
+    void restoresDumpsOfRedis72(String content, String query, String expected) {
+        assertEquals(
+                Reply.OK, restore("k", withChecksum(Bytes.wrap(HexFormat.of().parseHex(content)))));
+        assertEquals(expected, redis.lines(query));
     }
 
     @Test
-    void refusesWhatCouldNeverBeFound() {
+    void rejectsMisorderedAndEmptyCollections() {
         redis.lines("SADD k a b");
         Bytes dump = ((Reply.Bulk) redis.run("DUMP", "k")).value();
         byte[] content = dump.slice(0, dump.length() - Long.BYTES).toArray();
@@ -87,9 +88,9 @@ class DumpCommandsTest {
             content[i] = (byte) (content[i] == 'a' ? 'b' : content[i] == 'b' ? 'a' : content[i]);
         }
 
-        assertEquals("ERR Bad data format", CommandRunner.show(restore("swapped", sealed(Bytes.wrap(content)))));
+        assertEquals("ERR Bad data format", CommandRunner.show(restore("swapped", withChecksum(Bytes.wrap(content)))));
         Bytes noItems = Bytes.wrap(new byte[] {1, 0, 10, 0});
-        assertEquals("ERR Bad data format", CommandRunner.show(restore("none", sealed(noItems))));
+        assertEquals("ERR Bad data format", CommandRunner.show(restore("none", withChecksum(noItems))));
         assertEquals("1", redis.lines("DBSIZE"));
     }
 }

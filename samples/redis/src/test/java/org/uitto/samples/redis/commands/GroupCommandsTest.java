@@ -39,9 +39,9 @@ class GroupCommandsTest {
         redis.checkSnapshot();
     }
 
-    /** As docs/services/redis.md shows it. */
+    /** The example in docs/services/redis.md. */
     @Test
-    void isAQueueOfJobs() {
+    void worksAsAJobQueue() {
         redis.lines("XGROUP CREATE jobs workers 0 MKSTREAM");
         String job = redis.lines("XADD jobs * resize picture.png");
 
@@ -57,7 +57,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void tellsWhatWasDeletedMeanwhile() {
+    void handlesDeletedPendingEntries() {
         redis.lines("XREADGROUP GROUP g ann STREAMS s >");
         redis.lines("XDEL s 2");
 
@@ -67,7 +67,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void letsOthersTakeOverWhatLiesAbout() {
+    void otherConsumersCanClaimIdleEntries() {
         redis.lines("XREADGROUP GROUP g ann COUNT 3 STREAMS s >");
         redis.advance(100);
 
@@ -85,7 +85,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void countsHowFarAGroupIs() {
+    void reportsEntriesReadAndLag() {
         assertTrue(redis.lines("XINFO GROUPS s").endsWith("last-delivered-id 0-0 entries-read  lag 4"));
         redis.lines("XREADGROUP GROUP g ann COUNT 1 STREAMS s >");
         assertTrue(redis.lines("XINFO GROUPS s")
@@ -104,7 +104,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void servesThoseWhoWaitInTheirOrder() {
+    void servesBlockedConsumersInOrder() {
         redis.lines("XGROUP SETID s g $");
         CommandRunner.Client first =
                 redis.client().ask("XREADGROUP", "GROUP", "g", "ann", "BLOCK", "0", "STREAMS", "s", ">");
@@ -122,7 +122,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void wakesWhoWaitsForAGroupThatIsGone() {
+    void unblocksConsumersWhenTheGroupOrStreamIsRemoved() {
         redis.lines("XGROUP SETID s g $");
         CommandRunner.Client first =
                 redis.client().ask("XREADGROUP", "GROUP", "g", "ann", "BLOCK", "0", "STREAMS", "s", ">");
@@ -140,7 +140,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void tellsWhoWaitsThatAllHasGone() {
+    void flushallUnblocksConsumers() {
         CommandRunner.Client ann =
                 redis.client().ask("XREADGROUP", "GROUP", "g", "ann", "BLOCK", "0", "STREAMS", "s", ">");
         assertEquals(
@@ -157,7 +157,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void findsKeysBehindNamesThatAreWords() {
+    void findsKeysWhenGroupAndConsumerNamesAreKeywords() {
         List<Bytes> read = Arrays.stream("XREADGROUP GROUP streams block COUNT 1 STREAMS s t > >".split(" "))
                 .map(Bytes::of)
                 .toList();

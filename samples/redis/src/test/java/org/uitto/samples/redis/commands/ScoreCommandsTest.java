@@ -17,12 +17,12 @@ class ScoreCommandsTest {
     private final CommandRunner redis = new CommandRunner();
 
     @AfterEach
-    void fitsInASnapshot() {
+    void checkSnapshotRoundTrip() {
         redis.checkSnapshot();
     }
 
     @Test
-    void addsOnlyWhatItIsAskedTo() {
+    void zaddHonorsItsOptions() {
         assertEquals("2", redis.lines("ZADD z 1 a 2 b"));
         assertEquals("0", redis.lines("ZADD z XX 3 c 5 a"));
         assertEquals("1", redis.lines("ZADD z NX 9 a 3 c"));
@@ -58,7 +58,7 @@ class ScoreCommandsTest {
         "ZRANGEBYSCORE z a 1, ERR min or max is not a float",
         "ZRANGEBYLEX z a +, ERR min or max not valid string range item"
     })
-    void findsMembersByWhateverNamesThem(String command, String expected) {
+    void selectsMembersByRankScoreOrName(String command, String expected) {
         redis.lines("ZADD z 1 a 2 b 3 c 4 d 5 e");
 
         assertEquals(expected, redis.lines(command));
@@ -76,7 +76,7 @@ class ScoreCommandsTest {
     }
 
     @Test
-    void joinsSortedSetsAndSets() {
+    void combinesSortedSetsAndSets() {
         redis.lines("ZADD one 1 a 2 b");
         redis.lines("ZADD two 3 b 4 c");
         redis.lines("SADD three b");
@@ -92,7 +92,7 @@ class ScoreCommandsTest {
     }
 
     @Test
-    void staysInOrderWhateverChanges() {
+    void staysSortedUnderRandomChanges() {
         Map<String, Integer> expected = new TreeMap<>();
         Random random = new Random(5);
         for (int i = 0; i < 4000; i++) {

@@ -38,7 +38,7 @@ class SortCommandsTest {
         "SORT weight_a, WRONGTYPE Operation against a key holding the wrong kind of value",
         "SORT_RO s ALPHA STORE t, ERR syntax error"
     })
-    void sortsAsItIsAskedTo(String command, String expected) {
+    void sortHonorsItsOptions(String command, String expected) {
         assertEquals(expected.strip(), redis.lines(command).strip());
     }
 
@@ -48,7 +48,7 @@ class SortCommandsTest {
         "SORT s BY nothing GET name_* STORE t, 3, Ann  Cid",
         "SORT none STORE t, 0, ''"
     })
-    void keepsWhatItHasSorted(String command, String count, String stored) {
+    void storesTheSortedResult(String command, String count, String stored) {
         redis.lines("SET t before");
 
         assertEquals(count, redis.lines(command));
@@ -57,7 +57,7 @@ class SortCommandsTest {
     }
 
     @Test
-    void storesUnderTheLastKeyThatIsSaid() {
+    void theLastStoreOptionWins() {
         List<Bytes> sort = Arrays.stream("SORT l STORE one STORE t".split(" "))
                 .map(Bytes::of)
                 .toList();

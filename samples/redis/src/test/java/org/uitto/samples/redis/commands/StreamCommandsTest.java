@@ -55,7 +55,7 @@ class StreamCommandsTest {
         "XSETID s 5-4, ERR The ID specified in XSETID is smaller than the target stream top item",
         "GET s, WRONGTYPE Operation against a key holding the wrong kind of value"
     })
-    void refusesInRedisWords(String command, String expected) {
+    void returnsTheErrorMessagesOfRedis(String command, String expected) {
         redis.run("XADD", "s", "5-5", "a", "0");
 
         assertEquals(expected, redis.show(command.split(" ")));
@@ -63,7 +63,7 @@ class StreamCommandsTest {
     }
 
     @Test
-    void refusesLimitsThatMeanNothing() {
+    void rejectsInvalidTrimOptions() {
         assertEquals(
                 "ERR syntax error, LIMIT cannot be used without the special ~ option",
                 redis.show("XTRIM", "s", "MAXLEN", "1", "LIMIT", "30"));
@@ -77,7 +77,7 @@ class StreamCommandsTest {
     }
 
     @Test
-    void trimsWholeNodesIfItNeedNotBeExact() {
+    void approximateTrimmingRemovesWholeNodes() {
         redis.run("CONFIG", "SET", "stream-node-max-entries", "10");
         for (int i = 0; i < 100; i++) {
             redis.run("XADD", "s", "*", "a", "b");
@@ -94,7 +94,7 @@ class StreamCommandsTest {
     }
 
     @Test
-    void showsAnyRangeFromBothEndsWhateverWasDeleted() {
+    void readsRangesInBothDirectionsAfterRandomDeletes() {
         Random random = new Random(7);
         redis.run("CONFIG", "SET", "stream-node-max-entries", "7");
         List<Integer> ids = new ArrayList<>();
@@ -125,7 +125,7 @@ class StreamCommandsTest {
     }
 
     @Test
-    void readsWhatIsNewWhenItComes() {
+    void aBlockedReadReturnsNewEntries() {
         redis.run("XADD", "two", "1-1", "a", "old");
         CommandRunner.Client waiting = redis.client().ask("XREAD", "BLOCK", "0", "STREAMS", "one", "two", "$", "$");
         assertEquals(true, waiting.reply().isEmpty());

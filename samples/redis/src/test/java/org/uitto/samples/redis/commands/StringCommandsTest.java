@@ -11,7 +11,7 @@ class StringCommandsTest {
     private final CommandRunner redis = new CommandRunner();
 
     @Test
-    void setsOnlyWhatItIsAskedTo() {
+    void setHonorsNxAndExpiry() {
         assertEquals(Reply.OK, redis.run("SET", "lock", "mine", "NX", "PX", "100"));
         assertEquals(Reply.NULL, redis.run("SET", "lock", "yours", "NX", "PX", "100"));
         assertEquals("mine", redis.show("get", "lock"));
@@ -24,7 +24,7 @@ class StringCommandsTest {
     }
 
     @Test
-    void refusesInRedisWords() {
+    void returnsTheErrorMessagesOfRedis() {
         redis.run("SET", "text", "a");
         redis.run("SET", "most", Long.toString(Long.MAX_VALUE));
 
@@ -46,7 +46,7 @@ class StringCommandsTest {
     }
 
     @Test
-    void countsToTheLastNumber() {
+    void acceptsExtremeIndexesAndCounts() {
         redis.run("RPUSH", "list", "a", "b", "c");
 
         assertEquals("b\nc", redis.show("LRANGE", "list", "1", Long.toString(Long.MAX_VALUE)));
@@ -68,7 +68,7 @@ class StringCommandsTest {
         "BITCOUNT t 2305843009213693952 -1, 0",
         "BITPOS t 1 1, 9"
     })
-    void findsPartsWhereverTheyAreSaidToBe(String command, String expected) {
+    void handlesOutOfRangeOffsets(String command, String expected) {
         redis.run("SET", "t", "abc");
 
         assertEquals(expected, redis.show(command.split(" ")));

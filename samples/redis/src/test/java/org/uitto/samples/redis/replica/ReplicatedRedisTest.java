@@ -18,11 +18,11 @@ import org.uitto.samples.redis.types.Keyspace;
 class ReplicatedRedisTest {
     private static final RequestResult ELSEWHERE = new RequestResult(Bytes.EMPTY, RequestResult.LEADER_ONLY);
 
-    private final ReplicatedRedis behavior =
-            new ReplicatedRedis("a", state -> state.bytes() > 1_000_000, least -> Math.max(least, 1), new Deaf());
+    private final ReplicatedRedis behavior = new ReplicatedRedis(
+            "a", state -> state.bytes() > 1_000_000, least -> Math.max(least, 1), new NoOpListener());
     private final Rehearsal<ReplicatedRedis.Task, CommandsExecuted, Keyspace> store = Rehearsal.of(behavior);
 
-    private static final class Deaf implements ReplicatedRedis.Listener {
+    private static final class NoOpListener implements ReplicatedRedis.Listener {
         @Override
         public void recovered(Keyspace state) {}
 
@@ -74,7 +74,7 @@ class ReplicatedRedisTest {
     }
 
     @Test
-    void anotherNodeEndsNoWaitOfClientsOfThisOne() {
+    void aNodeCannotCancelAnotherNodesBlockedClient() {
         List<Bytes> command =
                 Arrays.stream("BLPOP jobs 0".split(" ")).map(Bytes::of).toList();
         ask("a", Request.command(1, false, command));

@@ -14,21 +14,21 @@ import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.Keyspace;
 
 class WaitersTest {
-    private final ExecutionContext turn = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+    private final ExecutionContext context = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
     private final Waiters<String> waiters = new Waiters<>();
 
     private Reply run(String command) {
-        return turn.run(Arrays.stream(command.split(" ")).map(Bytes::of).toList());
+        return context.run(Arrays.stream(command.split(" ")).map(Bytes::of).toList());
     }
 
     private List<String> served() {
         List<String> served = new ArrayList<>();
-        waiters.serve(turn, (who, reply) -> served.add(who + " " + CommandRunner.show(reply)));
+        waiters.serve(context, (client, reply) -> served.add(client + " " + CommandRunner.show(reply)));
         return served;
     }
 
     @Test
-    void waitOnIfWhatTheyWereGivenIsRefused() {
+    void clientsStayBlockedIfTheServingWriteIsRejected() {
         waiters.add("ann", (Reply.Waiting) run("BLPOP jobs 0"));
         waiters.settle(true);
         waiters.add("bob", (Reply.Waiting) run("BLPOP jobs 0"));

@@ -32,7 +32,7 @@ class ClusterViewTest {
                 new Slots(groups));
     }
 
-    /** As {@code own} sees groups with these leaders. */
+    /** Returns the view of node {@code own}, with one group for each of {@code leaders}. */
     private static ClusterView ledBy(String own, String... leaders) {
         ClusterView view = view(own, leaders.length);
         for (int group = 0; group < leaders.length; group++) {
@@ -42,7 +42,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void makesWhoLeadsGroupsTheMasterOfTheirSlots() {
+    void aLeaderIsTheMasterOfItsGroupsSlots() {
         ClusterView several = ledBy("a", "b", "c", "b");
 
         assertEquals("""
@@ -54,14 +54,14 @@ class ClusterViewTest {
     }
 
     @Test
-    void hasEachGroupAtOneMasterAndAReplicaThoseOfItsMaster() {
+    void aReplicaReportsTheGroupsOfItsMaster() {
         assertEquals(List.of(0, 2), ledBy("b", "b", "c", "b").localGroups());
         assertEquals(List.of(1), ledBy("c", "b", "c", "b").localGroups());
         assertEquals(List.of(0, 2), ledBy("a", "b", "c", "b").localGroups());
     }
 
     @Test
-    void keepsWhoHasCeasedToLeadOneGroupAndLeadsAnother() {
+    void keepsAFormerLeaderThatStillLeadsAnotherGroup() {
         ClusterView several = ledBy("a", "b", "b");
 
         several.of(0).onLeader(2, Optional.of("c"));
@@ -70,7 +70,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void sendsClientsToTheLeader() {
+    void redirectsClientsToTheLeader() {
         assertEquals(Optional.empty(), view.moved(SLOT));
 
         view.of(0).onLeader(5, Optional.of("b"));
@@ -82,7 +82,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void leavesOutWhoHasCeasedToLeadForAWhile() {
+    void temporarilyOmitsAFormerLeader() {
         view.of(0).onLeader(5, Optional.of("b"));
         view.of(0).onLeader(6, Optional.of("c"));
 
@@ -90,7 +90,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void saysWhoFollowsWhom() {
+    void roleReportsMasterAndReplicas() {
         view.of(0).onLeader(5, Optional.of("a"));
         assertEquals(
                 "master 9 127.0.0.1 2 9 127.0.0.1 3 9",
@@ -103,7 +103,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void hearsLateOfALeadershipThatWasLostBefore() {
+    void ignoresALeadershipLossOfAnEarlierTerm() {
         view.of(0).onLeader(7, Optional.of("a"));
 
         view.of(0).onLeadershipLost(5);

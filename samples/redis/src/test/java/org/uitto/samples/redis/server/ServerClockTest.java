@@ -6,12 +6,12 @@ import org.junit.jupiter.api.Test;
 
 class ServerClockTest {
     @Test
-    void goesOnFromTheTimeOfAnEarlierLeader() {
+    void continuesFromThePreviousLeadersTime() {
         ServerClock clock = new ServerClock();
         long ahead = clock.nowMillis() + 3_600_000;
 
         long taken = clock.applyAsLong(ahead);
-        while (clock.nowMillis() < taken + 2) { // It does not stand still until the machine's clock is there.
+        while (clock.nowMillis() < taken + 2) { // The clock advances without waiting for the system clock to catch up.
             Thread.onSpinWait();
         }
 

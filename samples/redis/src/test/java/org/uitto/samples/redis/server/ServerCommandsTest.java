@@ -20,12 +20,12 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.util.SafeEncoder;
 
-/** What clients and dashboards ask of the node itself. */
+/** The commands that the node answers itself, such as {@code CLIENT}, {@code CONFIG} and {@code INFO}. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
 class ServerCommandsTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private EmbeddedRedis redis;
     private Jedis client;
@@ -33,7 +33,7 @@ class ServerCommandsTest {
     @BeforeAll
     void start(@TempDir Path data) {
         redis = EmbeddedRedis.start(data);
-        client = new Jedis(redis.uri(), PATIENCE_MILLIS);
+        client = new Jedis(redis.uri(), TIMEOUT_MILLIS);
     }
 
     @AfterAll
@@ -42,7 +42,7 @@ class ServerCommandsTest {
         redis.close();
     }
 
-    /** The answer as Jedis decodes it; a refusal as its text. */
+    /** Returns the reply as Jedis decodes it, or the text of an error. */
     private Object ask(String command) {
         List<String> words = Arrays.asList(command.split(" "));
         try {
@@ -70,18 +70,18 @@ class ServerCommandsTest {
         "COMMAND DOCS, ERR unknown subcommand 'DOCS'. Try COMMAND HELP.",
         "CLUSTER SLOTS, ERR This instance has cluster support disabled"
     })
-    void refusesInRedisWords(String command, String expected) {
+    void returnsTheErrorMessagesOfRedis(String command, String expected) {
         assertEquals(expected, ask(command));
     }
 
     @Test
-    void takesForASettingWhatItIsAnyway() {
+    void acceptsTheCurrentValueOfAnImmutableSetting() {
         assertEquals("OK", ask("CONFIG SET maxmemory-policy noeviction"));
         assertEquals(List.of("maxmemory-policy", "noeviction"), ask("CONFIG GET maxmemory-policy"));
     }
 
     @Test
-    void namesWhatACommandCanDo() {
+    void supportsHelpAndCommandIntrospection() {
         assertTrue(ask("CLIENT HELP").toString().contains("UNBLOCK"));
         assertTrue(ask("OBJECT HELP").toString().contains("ENCODING"));
         assertEquals(List.of("config|resetstat", "config|set"), ask("COMMAND LIST FILTERBY PATTERN config|*set*"));
@@ -95,7 +95,7 @@ class ServerCommandsTest {
                 "id=" + id + " addr=\\S+ laddr=\\S+ fd=\\d+ name= age=\\d+ idle=\\d+ flags=N db=0 sub=0 psub=0 ssub=0"
                         + " multi=-1 qbuf=\\d+ qbuf-free=\\d+ argv-mem=\\d+ multi-mem=0 rbs=\\d+ rbp=\\d+ obl=0 oll=0 omem=\\d+"
                         + " tot-mem=\\d+ events=r cmd=client\\|list user=default redir=-1 resp=\\d lib-name=.*\n";
-        try (Jedis other = new Jedis(redis.uri(), PATIENCE_MILLIS)) {
+        try (Jedis other = new Jedis(redis.uri(), TIMEOUT_MILLIS)) {
             other.ping();
 
             String list = ask("CLIENT LIST ID " + id).toString();
@@ -106,7 +106,7 @@ class ServerCommandsTest {
     }
 
     @Test
-    void tellsDashboardsWhatTheyLookFor() {
+    void infoHasTheFieldsThatDashboardsUse() {
         String usual = client.info();
 
         for (String name : List.of(
@@ -125,7 +125,7 @@ class ServerCommandsTest {
     }
 
     @Test
-    void countsWhatWasCalled() {
+    void countsCallsAndErrors() {
         ask("CONFIG RESETSTAT");
 
         ask("MULTI");
@@ -142,7 +142,7 @@ class ServerCommandsTest {
     }
 
     @Test
-    void hasSavedWhateverItHasAnswered() {
+    void supportsBgsaveAndLastsave() {
         assertEquals("Background saving started", ask("BGSAVE"));
         assertTrue((long) ask("LASTSAVE") > 1_700_000_000);
     }

@@ -19,14 +19,14 @@ class SlotsTest {
     }
 
     @Test
-    void areThoseOfRedis() {
+    void hashesKeysAsRedisDoes() {
         assertEquals(12_182, Slots.of(Bytes.of("foo")));
         assertEquals(12_739, Slots.of(Bytes.of("123456789")));
         assertEquals(Slots.of(Bytes.of("user")), Slots.of(Bytes.of("a{user}b{c}")));
     }
 
     @Test
-    void areEachInTheOneGroupThatClientsAreToldOf() {
+    void groupsPartitionTheSlotsIntoContiguousRanges() {
         for (int groups = 1; groups <= 64; groups++) {
             Slots slots = new Slots(groups);
             int next = 0;
@@ -41,7 +41,7 @@ class SlotsTest {
     }
 
     @Test
-    void stayInTheGroupsWhereKeysHaveBeenStored() {
+    void slotRangesAndGroupNamesAreStable() {
         assertEquals(
                 List.of(5461, 10_922, 16_383),
                 List.of(0, 1, 2).stream().map(new Slots(3)::last).toList());
@@ -57,7 +57,7 @@ class SlotsTest {
         "SORT foo BY weight*, ERR BY option",
         "SORT_RO foo LIMIT 0 1 get name*, ERR GET option"
     })
-    void ofACommandMustBeOneWhereThereAreSeveralGroups(String command, String refusal) {
+    void rejectsCrossSlotCommandsOnlyWithSeveralGroups(String command, String refusal) {
         RedisError error = assertThrows(RedisError.class, () -> slotOf(2, command));
 
         assertEquals(refusal, String.valueOf(error.getMessage()).substring(0, refusal.length()));
@@ -66,7 +66,7 @@ class SlotsTest {
 
     @ParameterizedTest
     @CsvSource({"MSET foo 1 {foo}x 2, 12182", "SORT foo BY nosort GET #, 12182", "DBSIZE, -1"})
-    void ofACommandIsThatOfItsKeys(String command, int slot) {
+    void aCommandHasTheSlotOfItsKeys(String command, int slot) {
         assertEquals(slot, slotOf(2, command));
     }
 }

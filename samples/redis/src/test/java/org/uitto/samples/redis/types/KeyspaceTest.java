@@ -12,7 +12,7 @@ import org.uitto.samples.redis.protocol.Bytes;
 class KeyspaceTest {
     private static final int COUNT = 1000;
 
-    /** @param taken how many bytes of memory the objects have that each command adds */
+    /** @param taken the heap bytes used by the objects that each command adds */
     @ParameterizedTest
     @CsvSource({
         "SET %d 1, 184",
@@ -23,15 +23,15 @@ class KeyspaceTest {
         "ZADD k 1 %d, 152",
         "XADD k * %d 1, 204"
     })
-    void countsAtLeastAQuarterOfTheMemoryThatSmallThingsTake(String command, long taken) {
-        ExecutionContext turn = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+    void countsAtLeastAQuarterOfTheMemoryOfSmallValues(String command, long taken) {
+        ExecutionContext context = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
         for (int i = 0; i < COUNT; i++) {
-            turn.run(Arrays.stream(command.formatted(i).split(" "))
+            context.run(Arrays.stream(command.formatted(i).split(" "))
                     .map(Bytes::of)
                     .toList());
         }
 
-        long counted = turn.state().bytes() / COUNT;
+        long counted = context.state().bytes() / COUNT;
 
         assertTrue(counted * 4 >= taken, () -> counted + " for " + taken);
     }

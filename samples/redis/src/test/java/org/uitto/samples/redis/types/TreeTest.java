@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class TreeTest {
     @Test
-    void isLikeASortedMapThatKnowsPositions() {
+    void behavesLikeASortedMapWithRanks() {
         Random random = new Random(7);
         Tree<Integer, Integer> tree = Tree.empty(Comparator.naturalOrder());
         TreeMap<Integer, Integer> map = new TreeMap<>();
@@ -45,7 +45,7 @@ class TreeTest {
     }
 
     @Test
-    void takesOnlyWhatIsInOrder() {
+    void ofSortedRejectsDuplicateKeys() {
         List<Map.Entry<Integer, Integer>> repeated = List.of(Map.entry(1, 1), Map.entry(2, 1), Map.entry(2, 2));
 
         assertThrows(IllegalArgumentException.class, () -> Tree.ofSorted(Comparator.naturalOrder(), repeated));

@@ -8,18 +8,19 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 
-/** A terminal without a person, such as {@code script} makes. */
-public final class PretendedTerminal {
+/** A pseudo-terminal, provided by the {@code script} program. */
+public final class PseudoTerminal {
     private static final Path RECORDER = Path.of("/usr/bin/script");
 
-    /** What starts the Java of this process with its classes, in a command for {@link #running}. */
+    /** The prefix of a command for {@link #running} that starts this process's Java with its class path. */
     public static final String JAVA = "\"$JAVA\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp \"$CLASSES\" ";
 
-    private PretendedTerminal() {}
+    private PseudoTerminal() {}
 
-    /** One on which a shell runs {@code command} in {@code folder}; its output is what a person would see. */
+    /** Returns a process that runs the shell command {@code command} in {@code folder} on a pseudo-terminal. */
     public static ProcessBuilder running(String command, Path folder) {
-        Assumptions.assumeTrue(Files.isExecutable(RECORDER), "no program that makes a terminal");
+        Assumptions.assumeTrue(
+                Files.isExecutable(RECORDER), "the script program, which provides a terminal, is not installed");
         ProcessBuilder builder = new ProcessBuilder(RECORDER.toString(), "-qec", command, "/dev/null")
                 .directory(folder.toFile())
                 .redirectErrorStream(true);

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files of settings as editors save them. */
-class SampleSystemTest {
+/** Loading of configuration files in the encodings that editors produce. */
+class ActorSystemsTest {
     private static final String SHARED = "uitto.cluster = \"Gr\u00fcn\"\n";
     private static final String NODE = "include required(\"shared.conf\")\nuitto.node = a\n";
 
@@ -23,7 +23,7 @@ class SampleSystemTest {
     private Path folder;
 
     @Test
-    void readsMarkedFilesWithTheLineEndsOfWindows() throws IOException {
+    void readsFilesWithAByteOrderMarkAndCrlf() throws IOException {
         Files.writeString(folder.resolve("shared.conf"), ("\ufeff" + SHARED).replace("\n", "\r\n"));
         Path file = Files.writeString(folder.resolve("node.conf"), ("\ufeff" + NODE).replace("\n", "\r\n"));
 
@@ -32,7 +32,7 @@ class SampleSystemTest {
     }
 
     @Test
-    void refusesOtherEncodingsByName() throws IOException {
+    void rejectsUtf16AndNamesTheFile() throws IOException {
         Path shared = folder.resolve("shared.conf");
         Path file = folder.resolve("node.conf");
         Files.write(shared, ("\ufeff" + SHARED).getBytes(StandardCharsets.UTF_16LE));

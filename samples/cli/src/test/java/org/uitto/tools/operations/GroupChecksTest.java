@@ -19,7 +19,7 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 
-class GroupVerdictsTest {
+class GroupChecksTest {
     private static final GroupId GROUP = new GroupId("kv");
 
     private static NodeId node(int letter) {
@@ -28,13 +28,13 @@ class GroupVerdictsTest {
 
     /** Returns the status of the first of {@code voters}, one letter each, as their leader. Each value of {@code disks} gives other storages. */
     private static NodeStatus leader(String voters, int disks) {
-        Configuration members = Configuration.of(
-                voters.chars().mapToObj(GroupVerdictsTest::node).toList());
+        Configuration members =
+                Configuration.of(voters.chars().mapToObj(GroupChecksTest::node).toList());
         for (int voter : voters.chars().toArray()) {
             members = members.with(node(voter), new StorageId(1000L * disks + voter));
         }
-        GroupStatus model = TopPictureTest.replica("kv", Role.LEADER, 1, 0, Optional.empty())
-                .group();
+        GroupStatus model =
+                TopScreenTest.replica("kv", Role.LEADER, 1, 0, Optional.empty()).group();
         NodeId self = node(voters.charAt(0));
         GroupStatus status = new GroupStatus(
                 GROUP,

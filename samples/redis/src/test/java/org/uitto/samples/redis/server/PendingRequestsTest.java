@@ -38,17 +38,17 @@ import org.uitto.tools.server.ServingNode;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
-/** What becomes of those who wait when the node is told that it leads no more, or that nobody knows what has become of them. */
+/** Blocked clients when the node loses leadership or the outcome of their request is unknown. */
 @Timeout(120)
 @SuppressWarnings("NullAway.Init") // Set before each test.
-class QuestionsTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+class PendingRequestsTest {
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private ActorSystem<Void> system;
     private RedisServer server;
     private URI uri;
 
-    /** A server that hears nothing of who leads. */
+    /** Starts a server that is not notified of leader changes. */
     @BeforeEach
     void start(@TempDir Path data) {
         Config settings = ServingNode.singleNodeConfig(data, "redis");
@@ -73,14 +73,14 @@ class QuestionsTest {
         ActorSystems.stop(system);
     }
 
-    /** Somebody whose connection is none. */
+    /** Returns a client without a real connection. */
     static Client client() {
         return new Client(0, new EmbeddedChannel(), 1024, 0);
     }
 
     private CompletableFuture<Object> ask(Protocol.Command command, String... arguments) {
         return BlockingCalls.call(() -> {
-            try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
+            try (Jedis client = new Jedis(uri, TIMEOUT_MILLIS)) {
                 client.getConnection().setTimeoutInfinite();
                 return client.sendCommand(command, arguments);
             }
@@ -88,8 +88,8 @@ class QuestionsTest {
     }
 
     @Test
-    void whoWaitsIsAnsweredInTimeAlsoWhileNobodyLeads() throws InterruptedException {
-        try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
+    void aBlockedClientTimesOutEvenWithoutALeader() throws InterruptedException {
+        try (Jedis client = new Jedis(uri, TIMEOUT_MILLIS)) {
             CompletableFuture<Object> popping = ask(Protocol.Command.BLPOP, "jobs", "3");
             awaitBlocked(client, 1);
             CompletableFuture<Object> reading = ask(Protocol.Command.XREAD, "BLOCK", "0", "STREAMS", "news", "$");
@@ -110,7 +110,7 @@ class QuestionsTest {
     }
 
     @Test
-    void whoHasGoneTakesNothingFromThoseWhoAreThere() {
+    void aBlockedRequestWithUnknownOutcomeConsumesNoElement() {
         Request request =
                 Request.command(1_000_000, false, List.of(Bytes.of("BLPOP"), Bytes.of("jobs"), Bytes.of("0")));
         Raft.get(system)
@@ -118,7 +118,7 @@ class QuestionsTest {
                         ReplicatedRedis.NAME,
                         Consistency.linearizable(),
                         replyTo -> new ReplicatedRedis.Execute("default", List.of(request), replyTo),
-                        Duration.ofMillis(PATIENCE_MILLIS))
+                        Duration.ofMillis(TIMEOUT_MILLIS))
                 .toCompletableFuture()
                 .join();
         RequestBatcher.Batch batch = new RequestBatcher.Batch(false);
@@ -127,7 +127,7 @@ class QuestionsTest {
         Throwable late = new ReplicationException.UnknownOutcome("It took too long");
         server.execute(() -> server.requests().onBatchOutcome(0, new RequestBatcher.BatchOutcome(batch, null, late)));
 
-        try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
+        try (Jedis client = new Jedis(uri, TIMEOUT_MILLIS)) {
             client.rpush("jobs", "this");
             assertEquals(List.of("this"), client.lrange("jobs", 0, -1));
         }

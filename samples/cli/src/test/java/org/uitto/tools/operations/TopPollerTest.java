@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.NodeStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** How long {@code top} waits for whom. */
-class TopLooksTest {
+/** The polling of nodes by {@code top}, and its timeouts. */
+class TopPollerTest {
     private static final Duration LONG = Duration.ofSeconds(5);
 
     private final Map<String, Duration> timeouts = new ConcurrentHashMap<>();
@@ -33,50 +33,50 @@ class TopLooksTest {
     }
 
     @Test
-    void onlyWhoWasAwayTheLastTimeIsGivenLessTime() {
-        TopPoller looks = new TopPoller(
+    void shortensTheTimeoutOnlyForUnresponsiveNodes() {
+        TopPoller poller = new TopPoller(
                 new ClusterStatusQuery(List.of("away:1", "there:2"), this::ask), LONG, Duration.ofMillis(1));
 
-        looks.next();
+        poller.next();
         assertEquals(Map.of("away:1", LONG, "there:2", LONG), timeouts);
 
-        looks.next();
+        poller.next();
         assertEquals(Map.of("away:1", Duration.ofSeconds(1), "there:2", LONG), timeouts);
     }
 
     @Test
-    void membersAreFoundWhenAllThatTheSettingsNameAreGone() {
+    void findsMembersAfterAllContactPointsAreGone() {
         Set<String> up = new HashSet<>(Set.of("one:1", "two:2"));
         NodeStatus status =
-                new NodeStatus(List.of(TopPictureTest.replica("kv", Role.LEADER, 1, 0, Optional.empty())), List.of());
-        ClusterStatusQuery inquiry = new ClusterStatusQuery(
+                new NodeStatus(List.of(TopScreenTest.replica("kv", Role.LEADER, 1, 0, Optional.empty())), List.of());
+        ClusterStatusQuery query = new ClusterStatusQuery(
                 List.of("one:1"),
                 (contact, timeout) -> up.contains(contact)
                         ? CompletableFuture.completedFuture(status)
                         : CompletableFuture.failedFuture(new TimeoutException()));
-        inquiry.sample(contact -> LONG);
+        query.sample(contact -> LONG);
         up.remove("one:1");
 
         for (int i = 0; i < 2; i++) {
-            ClusterView view = inquiry.sample(contact -> LONG).view();
+            ClusterView view = query.sample(contact -> LONG).view();
 
             assertEquals(Set.of("two:2"), view.replies().keySet());
         }
     }
 
     @Test
-    void whoIsAwayDoesNotDelayTheTimeAtWhichOthersAnswered() {
+    void anUnresponsiveNodeDoesNotSkewOtherReplyTimes() {
         AtomicLong gaveUp = new AtomicLong();
         CompletionStage<NodeStatus> away = new CompletableFuture<NodeStatus>()
                 .orTimeout(50, TimeUnit.MILLISECONDS)
                 .whenComplete((status, failure) -> gaveUp.set(System.nanoTime()));
 
-        ClusterSample look = new ClusterStatusQuery(
+        ClusterSample sample = new ClusterStatusQuery(
                         List.of("away:1", "there:2"),
                         (contact, timeout) -> contact.equals("away:1") ? away : ask(contact, timeout))
                 .sample(contact -> LONG);
 
-        assertEquals(Set.of("there:2"), look.nanos().keySet());
-        assertTrue(look.nanos().getOrDefault("there:2", gaveUp.get()) < gaveUp.get());
+        assertEquals(Set.of("there:2"), sample.nanos().keySet());
+        assertTrue(sample.nanos().getOrDefault("there:2", gaveUp.get()) < gaveUp.get());
     }
 }

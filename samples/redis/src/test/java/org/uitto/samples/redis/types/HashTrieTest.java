@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.uitto.samples.redis.protocol.Bytes;
 
-class TableTest {
+class HashTrieTest {
     private static void assertHolds(Map<Bytes, Integer> expected, HashTrie<Integer> table, Random random) {
         List<Map.Entry<Bytes, Integer>> all = List.copyOf(expected.entrySet());
         int position = random.nextInt(all.size() + 1);
@@ -39,7 +39,7 @@ class TableTest {
                 table = table.minus(key);
             }
             assertEquals(expected.get(key), table.get(key));
-            assertEquals(old, before.get(key), "the one before stays as it was");
+            assertEquals(old, before.get(key), "the previous version is unchanged");
             if (step % (steps / 100) == 0) {
                 assertHolds(expected, table, random);
             }
@@ -48,7 +48,7 @@ class TableTest {
     }
 
     @Test
-    void doesWhatASortedMapDoes() {
+    void behavesLikeASortedMap() {
         List<Bytes> keys = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
             keys.add(Bytes.of("key-" + i));
@@ -57,10 +57,10 @@ class TableTest {
     }
 
     @Test
-    void holdsAnyNumberOfKeysWithOneHash() {
+    void handlesManyCollidingKeys() {
         List<Bytes> keys = List.of(Bytes.EMPTY);
         while (keys.size() < 32) {
-            List<Bytes> endings = twoEndingsWithOneHash(keys.get(0));
+            List<Bytes> endings = twoCollidingSuffixes(keys.get(0));
             keys = keys.stream().flatMap(key -> endings.stream().map(key::plus)).toList();
         }
         assertEquals(1, keys.stream().map(Bytes::hash).distinct().count());
@@ -68,8 +68,8 @@ class TableTest {
         checkGrowsAndShrinks(keys);
     }
 
-    /** The hash goes from byte to byte: keys that have the same keep it, whatever is put behind them all. */
-    private static List<Bytes> twoEndingsWithOneHash(Bytes key) {
+    /** The hash is computed byte by byte, so colliding keys still collide after the same suffix is appended. */
+    private static List<Bytes> twoCollidingSuffixes(Bytes key) {
         Map<Integer, Bytes> seen = new HashMap<>();
         Random random = new Random(2);
         while (true) {

@@ -14,21 +14,21 @@ import org.uitto.samples.redis.replica.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.replica.Request;
 import org.uitto.samples.redis.server.RequestBatcher.BatchOutcome;
 
-class DispatchTest {
+class RequestBatcherTest {
     private final Queue<Runnable> later = new ArrayDeque<>();
-    private final List<BatchOutcome> heard = new ArrayList<>();
+    private final List<BatchOutcome> outcomes = new ArrayList<>();
 
-    /** The numbers of the requests in each message to the store, and its answer. */
-    private final List<List<Long>> asked = new ArrayList<>();
+    /** The request numbers in each batch sent to the store. */
+    private final List<List<Long>> sentBatches = new ArrayList<>();
 
     private final List<CompletableFuture<Answers>> answers = new ArrayList<>();
     private boolean isFollowing;
-    private final RequestBatcher dispatch = new RequestBatcher(later::add, heard::add, () -> isFollowing);
+    private final RequestBatcher batcher = new RequestBatcher(later::add, outcomes::add, () -> isFollowing);
     private long number;
 
     private void open() {
-        dispatch.open(requests -> {
-            asked.add(requests.stream().map(Request::number).toList());
+        batcher.open(requests -> {
+            sentBatches.add(requests.stream().map(Request::number).toList());
             answers.add(new CompletableFuture<>());
             return answers.get(answers.size() - 1);
         });
@@ -36,76 +36,76 @@ class DispatchTest {
 
     private void add(Client client, boolean isReading) {
         Request request = Request.command(++number, false, List.of(Bytes.of(isReading ? "DBSIZE" : "FLUSHALL")));
-        dispatch.add(new PendingRequest(client, request, 0), request, isReading);
+        batcher.add(new PendingRequest(client, request, 0), request, isReading);
     }
 
     private void write() {
-        add(QuestionsTest.client(), false);
-        goOn();
+        add(PendingRequestsTest.client(), false);
+        runPendingTasks();
     }
 
-    private void goOn() {
+    private void runPendingTasks() {
         while (!later.isEmpty()) {
             later.remove().run();
         }
     }
 
     @Test
-    void letsNothingOvertakeWhatAnotherNodeMayRefuse() {
+    void aFollowerKeepsOneBatchInFlight() {
         isFollowing = true;
         open();
         write();
         write();
-        assertEquals(List.of(List.of(1L)), asked);
+        assertEquals(List.of(List.of(1L)), sentBatches);
 
         answers.get(0).complete(new Answers(List.of()));
-        goOn();
-        dispatch.onCompleted(heard.get(0).batch());
+        runPendingTasks();
+        batcher.onCompleted(outcomes.get(0).batch());
 
-        assertEquals(List.of(List.of(1L), List.of(2L)), asked);
+        assertEquals(List.of(List.of(1L), List.of(2L)), sentBatches);
     }
 
     @Test
-    void asksSeveralTimesAtOnceWhereItsOwnNodeLeads() {
+    void aLeaderPipelinesBatches() {
         open();
         write();
         write();
 
-        assertEquals(List.of(List.of(1L), List.of(2L)), asked);
+        assertEquals(List.of(List.of(1L), List.of(2L)), sentBatches);
     }
 
     @Test
-    void keepsWhatOneClientReadsAndWritesInItsOrder() {
+    void preservesTheOrderOfOneClientsReadsAndWrites() {
         open();
-        Client client = QuestionsTest.client();
+        Client client = PendingRequestsTest.client();
         add(client, true);
         add(client, false);
         add(client, true);
-        goOn();
+        runPendingTasks();
 
-        assertEquals(List.of(List.of(1L), List.of(2L, 3L)), asked);
+        assertEquals(List.of(List.of(1L), List.of(2L, 3L)), sentBatches);
     }
 
     @Test
-    void sendsAReadThatCameFirstBeforeAnothersWrite() {
+    void sendsAnEarlierReadBeforeAnotherClientsWrite() {
         open();
-        add(QuestionsTest.client(), true);
+        add(PendingRequestsTest.client(), true);
         write();
 
-        assertEquals(List.of(List.of(1L), List.of(2L)), asked);
+        assertEquals(List.of(List.of(1L), List.of(2L)), sentBatches);
     }
 
     @Test
-    void sendsNothingUntilItIsOpenAndNeverWhatItHasRefused() {
+    void buffersUntilOpenAndNeverSendsFailedRequests() {
         RuntimeException reason = new IllegalStateException("Nobody leads");
         write();
-        dispatch.failUnsent(reason);
+        batcher.failUnsent(reason);
         write();
-        assertEquals(List.of(), asked);
+        assertEquals(List.of(), sentBatches);
 
         open();
 
-        assertSame(reason, heard.get(0).failure());
-        assertEquals(List.of(List.of(2L)), asked);
+        assertSame(reason, outcomes.get(0).failure());
+        assertEquals(List.of(List.of(2L)), sentBatches);
     }
 }

@@ -28,8 +28,8 @@ import org.uitto.role.PeerStatus;
 import org.uitto.tools.terminal.ScreenLine;
 import org.uitto.tools.terminal.ScreenLine.Style;
 
-/** What {@code top} makes of two looks at a cluster. */
-class TopPictureTest {
+/** The screen that {@code top} renders from two samples of a cluster. */
+class TopScreenTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final Configuration MEMBERS = Configuration.of(Map.of(A, Member.at("one:1"), B, Member.at("two:2")));
@@ -39,7 +39,7 @@ class TopPictureTest {
     }
 
     private static ReplicaStatus replica(
-            String group, Role role, long commitIndex, long lag, long heardMillisAgo, Optional<String> trouble) {
+            String group, Role role, long commitIndex, long lag, long lastContactMillisAgo, Optional<String> trouble) {
         PeerStatus peer = new PeerStatus(
                 B,
                 commitIndex - lag,
@@ -47,7 +47,7 @@ class TopPictureTest {
                 PeerStatus.Mode.REPLICATE,
                 PeerStatus.Standing.COUNTS,
                 lag,
-                heardMillisAgo,
+                lastContactMillisAgo,
                 0,
                 0);
         GroupStatus status = new GroupStatus(
@@ -86,19 +86,19 @@ class TopPictureTest {
         return replica(group, Role.FOLLOWER, commitIndex, 0, trouble);
     }
 
-    /** The second look two seconds after the first. */
-    private static TopScreen picture(ClusterView before, ClusterView now) {
-        return new TopScreen(now, GroupRates.of(look(now, 2), look(before, 0)), LocalTime.NOON);
+    /** Renders the screen for two samples taken two seconds apart. */
+    private static TopScreen screen(ClusterView before, ClusterView now) {
+        return new TopScreen(now, GroupRates.of(sample(now, 2), sample(before, 0)), LocalTime.NOON);
     }
 
-    private static ClusterSample look(ClusterView view, int second) {
+    private static ClusterSample sample(ClusterView view, int second) {
         Map<String, Long> nanos = new TreeMap<>();
         view.replies().keySet().forEach(contact -> nanos.put(contact, TimeUnit.SECONDS.toNanos(second)));
         return new ClusterSample(view, nanos);
     }
 
-    private static String lastLine(TopScreen picture) {
-        List<String> lines = texts(picture.allLines());
+    private static String lastLine(TopScreen screen) {
+        List<String> lines = texts(screen.allLines());
         return lines.get(lines.size() - 1);
     }
 
@@ -107,7 +107,7 @@ class TopPictureTest {
     }
 
     @Test
-    void showsWhatIsWrittenAndWhoIsBehind() {
+    void showsWriteRatesAndLag() {
         ClusterView before = view(
                 List.of(leads("idle", 5, 0), leads("busy", 10, 0)),
                 List.of(follows("idle", 5, Optional.empty()), follows("busy", 10, Optional.empty())));
@@ -125,7 +125,7 @@ class TopPictureTest {
                 GROUP  LEADER  TERM  WRITES/S  LAG  SLOWEST  NOTES
                 busy   a       7     20        3    b
                 idle   a       7     0         0    -
-                """.strip(), String.join("\n", texts(picture(before, now).allLines())));
+                """.strip(), String.join("\n", texts(screen(before, now).allLines())));
     }
 
     @Test
@@ -142,12 +142,12 @@ class TopPictureTest {
     }
 
     @Test
-    void whatIsWrongComesFirst() {
+    void listsProblemsFirst() {
         ClusterView now = view(
                 List.of(leads("busy", 50, 0), leads("ill", 5, 0)),
                 List.of(follows("busy", 50, Optional.empty()), follows("ill", 5, Optional.of("its state differs"))));
 
-        List<ScreenLine> lines = picture(now, now).allLines();
+        List<ScreenLine> lines = screen(now, now).allLines();
 
         assertEquals(new ScreenLine("Node b in group ill: its state differs", Style.PROBLEM), lines.get(1));
         assertTrue(lines.get(8).text().startsWith("ill "), lines::toString);
@@ -156,10 +156,10 @@ class TopPictureTest {
     }
 
     @Test
-    void aNodeThatIsAwayIsNamed() {
+    void reportsAnUnresponsiveNode() {
         ClusterView now = view(List.of(leads("counter", 50, 8)), List.of());
 
-        List<String> lines = texts(picture(now, now).allLines());
+        List<String> lines = texts(screen(now, now).allLines());
 
         assertEquals("12:00  1 of 2 nodes respond, 1 group, 0 writes/s, UNHEALTHY", lines.get(0));
         assertEquals("The node at two:2 does not respond.", lines.get(1));
@@ -167,14 +167,14 @@ class TopPictureTest {
         assertEquals("counter  a       7     0         8    b        b does not respond", lines.get(lines.size() - 1));
     }
 
-    private static ClusterView leaderAnd(Role roleOfB, long heardMillisAgo) {
+    private static ClusterView leaderAnd(Role roleOfB, long lastContactMillisAgo) {
         return view(
-                List.of(replica("counter", Role.LEADER, 50, 0, heardMillisAgo, Optional.empty())),
+                List.of(replica("counter", Role.LEADER, 50, 0, lastContactMillisAgo, Optional.empty())),
                 List.of(replica("counter", roleOfB, 50, 0, Optional.empty())));
     }
 
     @Test
-    void aNodeThatHearsOfNoLeaderIsNamedOnceItsLeaderMissesIt() {
+    void reportsALeaderlessNodeOnceTheLeaderLosesContact() {
         assertEquals(
                 List.of(
                         "Node b is not participating in group counter: it is pre-candidate and knows no leader. Can the nodes reach"
@@ -184,45 +184,45 @@ class TopPictureTest {
                 List.of("Node b is not participating in group counter: it is still loading its data."),
                 leaderAnd(Role.RECOVERING, 5_000).problems());
         ClusterView cutOff = leaderAnd(Role.PRE_CANDIDATE, 5_000);
-        assertTrue(lastLine(picture(cutOff, cutOff)).endsWith("  error on b"));
+        assertTrue(lastLine(screen(cutOff, cutOff)).endsWith("  error on b"));
 
         assertEquals(List.of(), leaderAnd(Role.PRE_CANDIDATE, 10).problems(), "the leader was elected just now");
         assertEquals(List.of(), leaderAnd(Role.FOLLOWER, 5_000).problems());
     }
 
     @Test
-    void aNodeThatAnswersWithoutAReplicaIsNotCalledAway() {
+    void distinguishesAMissingReplicaFromAnUnresponsiveNode() {
         ClusterView now = view(
                 List.of(leads("counter", 50, 0), leads("other", 50, 0)),
                 List.of(follows("other", 50, Optional.empty())));
 
-        List<String> lines = texts(picture(now, now).allLines());
+        List<String> lines = texts(screen(now, now).allLines());
 
         assertTrue(lines.get(lines.size() - 2).endsWith("  no replica on b responds"), lines::toString);
     }
 
     @Test
-    void theLogThatAReplicaFindsAgainAtItsStartIsNotWritten() {
+    void recoveredEntriesDoNotCountAsWrites() {
         List<ReplicaStatus> ofB = List.of(follows("counter", 0, Optional.empty()));
         ClusterView starting = view(List.of(follows("counter", 0, Optional.empty())), ofB);
         ClusterView started = view(List.of(leads("counter", 1_000_000, 0)), ofB);
 
-        assertEquals("counter  a       7     -         0    -", lastLine(picture(starting, started)));
+        assertEquals("counter  a       7     -         0    -", lastLine(screen(starting, started)));
     }
 
     @Test
-    void howFarANodeIsBehindThatItsLeaderNeverHeardIsNotKnown() {
+    void lagIsUnknownForANodeThatNeverReplied() {
         ClusterView now = view(List.of(leads("counter", 50, 50)), List.of());
 
-        assertEquals("counter  a       7     0         -    -        b does not respond", lastLine(picture(now, now)));
+        assertEquals("counter  a       7     0         -    -        b does not respond", lastLine(screen(now, now)));
     }
 
     @Test
-    void aContactPointWithoutAMemberIsNamedAndNothingIsWrong() {
+    void reportsAStaleContactPointAndStaysHealthy() {
         ClusterView whole = view(List.of(leads("counter", 50, 0)), List.of(follows("counter", 50, Optional.empty())));
         ClusterView now = new ClusterView(whole.replies(), whole.unresponsive(), new TreeSet<>(List.of("three:3")));
 
-        List<ScreenLine> lines = picture(now, now).allLines();
+        List<ScreenLine> lines = screen(now, now).allLines();
 
         assertTrue(lines.get(0).text().endsWith("2 of 2 nodes respond, 1 group, 0 writes/s, healthy"));
         assertEquals(
@@ -232,17 +232,17 @@ class TopPictureTest {
     }
 
     @Test
-    void manyGroupsAreShownInParts() {
+    void paginatesManyGroups() {
         List<ReplicaStatus> ofA = new ArrayList<>();
         List<ReplicaStatus> ofB = new ArrayList<>();
         for (int i = 10; i < 40; i++) {
             ofA.add(leads("group-" + i, i, 0));
             ofB.add(follows("group-" + i, i, Optional.empty()));
         }
-        TopScreen picture = picture(view(ofA, ofB), view(ofA, ofB));
+        TopScreen screen = screen(view(ofA, ofB), view(ofA, ofB));
 
-        List<String> first = texts(picture.pageLines(20, TopScreen.Order.NAME, 0));
-        List<String> last = texts(picture.pageLines(20, TopScreen.Order.NAME, 9));
+        List<String> first = texts(screen.pageLines(20, TopScreen.Order.NAME, 0));
+        List<String> last = texts(screen.pageLines(20, TopScreen.Order.NAME, 9));
 
         assertEquals(20, first.size());
         assertTrue(first.get(7).startsWith("group-10 "), first::toString);

@@ -14,42 +14,42 @@ import org.uitto.samples.redis.commands.ExecutionContext;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Reply;
 
-class PiecesTest {
-    private static final int MOST = 3 * 128 * ChunkedString.CHUNK_BYTES;
+class ChunkedStringTest {
+    private static final int MAX_OFFSET = 3 * 128 * ChunkedString.CHUNK_BYTES;
 
     @Test
-    void haveWhatWasPutIntoThem() {
+    void matchesAByteArrayUnderRandomWrites() {
         Random random = new Random(1);
         byte[] expected = new byte[0];
-        ChunkedString pieces = ChunkedString.of(Bytes.EMPTY);
+        ChunkedString chunked = ChunkedString.of(Bytes.EMPTY);
         for (int i = 0; i < 200; i++) {
             byte[] part = new byte[1 + random.nextInt(3 * ChunkedString.CHUNK_BYTES)];
             random.nextBytes(part);
-            int offset = random.nextInt(Math.min(MOST, expected.length + 5 * ChunkedString.CHUNK_BYTES));
+            int offset = random.nextInt(Math.min(MAX_OFFSET, expected.length + 5 * ChunkedString.CHUNK_BYTES));
             expected = Arrays.copyOf(expected, Math.max(expected.length, offset + part.length));
             System.arraycopy(part, 0, expected, offset, part.length);
 
-            pieces = pieces.with(offset, Bytes.wrap(part));
+            chunked = chunked.with(offset, Bytes.wrap(part));
 
-            assertEquals(Bytes.wrap(expected), pieces.whole());
-            assertEquals(ChunkedString.of(Bytes.wrap(expected)), pieces);
+            assertEquals(Bytes.wrap(expected), chunked.whole());
+            assertEquals(ChunkedString.of(Bytes.wrap(expected)), chunked);
             int at = random.nextInt(expected.length);
-            assertEquals(expected[at] & 0xff, pieces.at(at));
+            assertEquals(expected[at] & 0xff, chunked.at(at));
         }
     }
 
     @Test
-    void areChangedWithoutACopyOfAll() {
-        ExecutionContext turn = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
-        turn.run(words("SETBIT users 100000000 1"));
+    void aWriteDoesNotCopyTheWholeString() {
+        ExecutionContext context = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+        context.run(words("SETBIT users 100000000 1"));
 
         assertTimeout(Duration.ofSeconds(10), () -> {
             for (int i = 0; i < 20_000; i++) {
-                assertEquals(Reply.ZERO, turn.run(words("SETBIT users " + i * 5_000 + " 1")));
+                assertEquals(Reply.ZERO, context.run(words("SETBIT users " + i * 5_000 + " 1")));
             }
         });
 
-        assertEquals(Reply.of(20_001), turn.run(words("BITCOUNT users")));
+        assertEquals(Reply.of(20_001), context.run(words("BITCOUNT users")));
     }
 
     private static List<Bytes> words(String command) {
@@ -57,7 +57,7 @@ class PiecesTest {
     }
 
     @Test
-    void areWhatCommandsSeeAsOneString() {
+    void commandsSeeOneContiguousString() {
         CommandRunner redis = new CommandRunner();
 
         assertEquals("10003", redis.lines("SETRANGE log 10000 end"));

@@ -34,7 +34,7 @@ final class CrashDetector extends AbstractBehavior<Object> {
 
     private static final int MAX_DOUBLINGS = 10;
 
-    /** How long a connection must last to reset the backoff. Shorter than any node's timeout for idle connections. */
+    /** The connection age that resets the backoff. Shorter than any node's timeout for idle connections. */
     private static final Duration STABLE_AFTER = Duration.ofSeconds(1);
 
     /**

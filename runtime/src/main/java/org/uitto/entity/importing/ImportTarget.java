@@ -25,7 +25,7 @@ import org.uitto.replicated.ReplicationException.Rejected;
  * idempotent. Thread-safe.
  */
 final class ImportTarget {
-    /** How long a request is retried, for example during a failover or a rolling restart, before the run fails. */
+    /** The time for which a request is retried, for example during a failover or a rolling restart, before the run fails. */
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);

@@ -19,7 +19,7 @@ final class SourceReader {
     /** The approximate overhead per event, in addition to its own bytes and the entity id. */
     private static final int OVERHEAD_BYTES = 16;
 
-    /** Where the events in the journal must start. */
+    /** The required start of the events in the journal. */
     enum Start {
         /** At the last event that the entity has, or directly after it. An empty journal may hide deleted events. */
         AT_KNOWN_EVENT,

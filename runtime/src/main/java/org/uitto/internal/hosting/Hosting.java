@@ -89,7 +89,7 @@ public final class Hosting {
     }
 
     /**
-     * How long a node with a gap in its event history searches for a node that has the events, before it continues
+     * The time for which a node with a gap in its event history searches for a node that has the events, before it continues
      * without them.
      */
     private static final Duration EVENT_SEARCH_TIMEOUT = Duration.ofMinutes(1);

@@ -25,7 +25,7 @@ import org.uitto.replicated.internal.proxy.ReplicaLocator;
  * leader's address that these report ({@code host:port~incarnation}).
  */
 final class RemoteReplicas implements ReplicaLocator {
-    /** How long all replicas may be unresponsive before their reachability is probed. */
+    /** The time without any reply after which the replicas' reachability is probed. */
     private static final Duration MAX_PROBE_DELAY = Duration.ofSeconds(2);
 
     private final ActorSystem<?> system;

@@ -19,7 +19,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 public final class SkippedData {
     private static final int MAX_NAMED = 100;
 
-    /** How much is missing. */
+    /** The extent of the missing data. */
     public enum Extent {
         /** Nothing is missing. */
         NONE,

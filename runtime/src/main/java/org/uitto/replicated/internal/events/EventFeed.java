@@ -45,7 +45,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
      */
     static final int PAGE_BYTES = 128 * 1024;
 
-    /** How long a request is held before it gets an empty page, which shows the reader that this replica is alive. */
+    /** The time after which a held request gets an empty page, which shows the reader that this replica is alive. */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
     /** The parameters of an {@link EventFeed}. */

@@ -34,7 +34,7 @@ final class EventHistory {
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * How long events accumulate in the log before they are copied. Copying them one by one would take several times
+     * The time for which events accumulate in the log before they are copied. Copying them one by one would take several times
      * the space, because each page includes its schemas.
      */
     private static final Duration COPY_DELAY = Duration.ofMinutes(1);

@@ -53,7 +53,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
             long firstUnanswered,
             boolean isRetry,
             boolean acceptsChunks) {
-        /** How far a proxy may run ahead of its oldest command without a reply. Replicas keep this many replies. */
+        /** The maximum distance from a proxy's oldest pending command to its newest. Replicas keep this many replies. */
         public static final int MAX_AHEAD = 1 << 16;
 
         /** Creates the header of a 0.1 proxy, which does not support chunking. */

@@ -17,6 +17,7 @@ import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.proxy.CommandRouter;
+import org.uitto.text.internal.Durations;
 
 /**
  * Routes requests from this system to the groups of an entity type. It reads the number of groups from the first group,
@@ -202,8 +203,8 @@ final class EntityTypeRouter {
         system.scheduler()
                 .scheduleOnce(
                         timeout,
-                        () -> inTime.completeExceptionally(new TimeoutException(
-                                "Timed out after " + org.uitto.text.internal.Durations.format(timeout)
+                        () -> inTime.completeExceptionally(
+                                new TimeoutException("Timed out after " + Durations.format(timeout)
                                         + " while determining the number of groups of entity type " + key.name())),
                         system.executionContext());
         return unwrapFailure(inTime.thenCompose(groups -> request.apply(groups, remaining(timeout, startNanos))));

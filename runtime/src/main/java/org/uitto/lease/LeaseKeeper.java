@@ -24,6 +24,7 @@ import org.uitto.failure.internal.UserFailures;
 import org.uitto.lease.LeaseReply.Held;
 import org.uitto.lease.LeaseReply.NotHeld;
 import org.uitto.lease.LeaseReply.Taken;
+import org.uitto.text.internal.Durations;
 
 /**
  * Manages one lease for one owner: acquires, renews and releases it, and reports its loss. Acquisitions and releases
@@ -217,7 +218,7 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
                 failure == null ? "the reply arrived too late to be valid" : String.valueOf(failure.getMessage());
         return new LeaseTimeoutException(
                 "The lease " + setup.lease() + " could not be " + action + " for " + setup.owner() + " within "
-                        + org.uitto.text.internal.Durations.format(setup.times().operationTimeout()) + ": " + reason
+                        + Durations.format(setup.times().operationTimeout()) + ": " + reason
                         + ". A majority of uitto.members must be up, run the"
                         + " group of uitto.lease.group, and be reachable from here.");
     }
@@ -259,9 +260,9 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
             } else {
                 lose(Optional.of(new LeaseException("The lease " + setup.lease() + " of " + setup.owner()
                         + " could not be renewed for "
-                        + org.uitto.text.internal.Durations.format(setup.times().validity())
+                        + Durations.format(setup.times().validity())
                         + ". Stop using the protected resource now: another owner may acquire the lease in "
-                        + org.uitto.text.internal.Durations.format(
+                        + Durations.format(
                                 setup.times().timeout().minus(setup.times().validity()))
                         + ". A majority of uitto.members must be up and reachable from here.")));
             }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
+import org.uitto.text.internal.Durations;
 
 /**
  * The timeouts of a lease.
@@ -31,18 +32,18 @@ record LeaseTimeouts(Duration renewEvery, Duration timeout, Duration validity, D
                     config,
                     path,
                     margin,
-                    "is less than 10 % of heartbeat-timeout (" + org.uitto.text.internal.Durations.format(timeout)
+                    "is less than 10 % of heartbeat-timeout (" + Durations.format(timeout)
                             + "), so clock drift could let two owners hold the lease at the same time. Set it to at"
-                            + " least " + org.uitto.text.internal.Durations.format(timeout.dividedBy(10)) + ".");
+                            + " least " + Durations.format(timeout.dividedBy(10)) + ".");
         } else if (validity.compareTo(interval.multipliedBy(2)) < 0) {
             throw invalid(
                     config,
                     path,
                     margin,
-                    "leaves " + org.uitto.text.internal.Durations.format(validity) + " of heartbeat-timeout ("
-                            + org.uitto.text.internal.Durations.format(timeout)
+                    "leaves " + Durations.format(validity) + " of heartbeat-timeout ("
+                            + Durations.format(timeout)
                             + "), less than two heartbeat-intervals ("
-                            + org.uitto.text.internal.Durations.format(interval)
+                            + Durations.format(interval)
                             + "): a single late renewal would lose the lease. Set a longer heartbeat-timeout or a shorter"
                             + " heartbeat-interval.");
         }
@@ -59,7 +60,7 @@ record LeaseTimeouts(Duration renewEvery, Duration timeout, Duration validity, D
 
     private static ConfigurationException invalid(Config config, String path, Duration margin, String problem) {
         return new ConfigurationException(
-                path + " (" + config.getValue("stop-margin").origin().description() + "): "
-                        + org.uitto.text.internal.Durations.format(margin) + " " + problem);
+                path + " (" + config.getValue("stop-margin").origin().description() + "): " + Durations.format(margin)
+                        + " " + problem);
     }
 }

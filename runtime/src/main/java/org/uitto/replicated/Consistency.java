@@ -1,6 +1,7 @@
 package org.uitto.replicated;
 
 import java.time.Duration;
+import org.uitto.text.internal.Durations;
 
 /**
  * The consistency level of a read, chosen per read; see {@link org.uitto.Raft#read}. An ordinary {@code ask} is
@@ -28,8 +29,8 @@ public sealed interface Consistency {
     record BoundedStale(Duration atMost) implements Consistency {
         public BoundedStale {
             if (atMost.isNegative()) {
-                throw new IllegalArgumentException("The staleness bound must not be negative: "
-                        + org.uitto.text.internal.Durations.format(atMost));
+                throw new IllegalArgumentException(
+                        "The staleness bound must not be negative: " + Durations.format(atMost));
             }
         }
     }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.effect.Timer;
+import org.uitto.text.internal.Durations;
 
 /**
  * An immutable set of timers, each of which sends a command to the replicated actor. Returned by
@@ -57,8 +58,8 @@ public final class Timers<Command> {
      */
     public Timers<Command> every(Object key, Duration interval, Command command) {
         if (interval.isZero() || interval.isNegative()) {
-            throw new IllegalArgumentException("The interval of timer " + key + " must be positive, but is "
-                    + org.uitto.text.internal.Durations.format(interval));
+            throw new IllegalArgumentException(
+                    "The interval of timer " + key + " must be positive, but is " + Durations.format(interval));
         }
         return with(key, new Timer<>(Optional.empty(), interval, command));
     }

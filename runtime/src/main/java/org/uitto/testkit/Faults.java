@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
 
 /** The faults that a {@link ReplicatedTestKit} may inject while it runs an actor. Immutable. */
 public final class Faults {
@@ -77,15 +78,18 @@ public final class Faults {
     }
 
     /** Returns the number of spare nodes. */
+    @InternalApi
     public int spareNodes() {
         return kinds.contains(Kind.MOVE) ? SPARE_NODES : 0;
     }
 
+    @InternalApi
     public boolean isNone() {
         return kinds.isEmpty();
     }
 
     /** Returns the kinds, in their declared order. */
+    @InternalApi
     public Set<Kind> kinds() {
         return kinds;
     }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
@@ -16,6 +17,7 @@ import org.uitto.replicated.ReplicatedBehavior;
  * @param script runs first in each run
  * @param ending runs last in each run
  */
+@InternalApi
 public record KitSettings<Command, Event, State>(
         String name,
         Function<ActorSystem<?>, ReplicatedBehavior<Command, Event, State>> factory,

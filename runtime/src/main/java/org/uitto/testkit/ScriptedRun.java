@@ -19,7 +19,9 @@ import org.uitto.replicated.ReplicationException;
  * @param <Command> the actor's command type
  */
 public abstract class ScriptedRun<Command> {
-    public static final Duration TIMEOUT = Duration.ofMinutes(1);
+    @InternalApi
+    protected static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     private static final int MAX_ATTEMPTS = 10;
 
     private final World world;

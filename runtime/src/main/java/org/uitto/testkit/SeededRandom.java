@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import java.util.random.RandomGenerator;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A stream of random numbers (SplitMix64) that is determined by a seed and a name, so that using one stream does not
@@ -16,6 +17,7 @@ public final class SeededRandom implements RandomGenerator {
     }
 
     /** Returns the stream {@code name} of {@code seed}. */
+    @InternalApi
     public static SeededRandom named(long seed, String name) {
         long hash = mix(seed + GOLDEN_GAMMA);
         for (int i = 0; i < name.length(); i++) {
@@ -25,6 +27,7 @@ public final class SeededRandom implements RandomGenerator {
     }
 
     /** Mixes the bits of {@code value}: the finalizer of SplitMix64 (Stafford's variant 13). */
+    @InternalApi
     public static long mix(long value) {
         long z = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;

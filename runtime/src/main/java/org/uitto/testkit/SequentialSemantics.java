@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.testkit.internal.support.SentCommand;
 import org.uitto.testkit.internal.support.ValueComparator;
@@ -16,6 +17,7 @@ public abstract class SequentialSemantics<Command> {
     SequentialSemantics() {}
 
     /** Checks a history of commands to a group of {@code behavior}, comparing replies with {@code values}. */
+    @InternalApi
     public abstract LinearizabilityVerdict check(
             ReplicatedBehavior<? super Command, ?, ?> behavior,
             ValueComparator values,
@@ -23,6 +25,7 @@ public abstract class SequentialSemantics<Command> {
             long stepLimit);
 
     /** A reply, with equality defined by {@link ValueComparator}. */
+    @InternalApi
     public static final class Reply {
         /** The placeholder for a command that gets no reply. */
         private static final Object NO_REPLY = "no reply";

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.testkit.internal.support.InjectedBug;
+import org.uitto.text.internal.Durations;
 
 /**
  * Runs many seeds of {@link RaftSimulation} or of a {@link ReplicatedTestKit} on several threads, until the number of
@@ -52,7 +53,7 @@ public final class SimulationSearch {
         public Plan {
             if (seedCount < 1 || limit.isNegative() || threadCount < 1) {
                 throw new IllegalArgumentException("Invalid search: " + seedCount + " seeds, a time limit of "
-                        + org.uitto.text.internal.Durations.format(limit) + ", and " + threadCount + " threads");
+                        + Durations.format(limit) + ", and " + threadCount + " threads");
             }
         }
     }

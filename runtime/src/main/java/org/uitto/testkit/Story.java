@@ -3,6 +3,7 @@ package org.uitto.testkit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The sequence diagram of a run of a {@link ReplicatedTestKit}: the clients' commands and replies, leader changes and
@@ -37,10 +38,12 @@ public final class Story {
      */
     public record Step(long nanos, Kind kind, Optional<String> lane, Optional<String> to, String text) {}
 
+    @InternalApi
     public Story(List<String> nodes) {
         lanes.addAll(nodes);
     }
 
+    @InternalApi
     public void addClient(String name) {
         lanes.add(clientCount++, name);
     }
@@ -60,14 +63,17 @@ public final class Story {
         return leftOut;
     }
 
+    @InternalApi
     public void message(long nanos, String from, String to, String text) {
         add(new Step(nanos, Kind.MESSAGE, Optional.of(from), Optional.of(to), text));
     }
 
+    @InternalApi
     public void note(long nanos, Kind kind, String lane, String text) {
         add(new Step(nanos, kind, Optional.of(lane), Optional.empty(), text));
     }
 
+    @InternalApi
     public void noteForAll(long nanos, String text) {
         add(new Step(nanos, Kind.FAULT, Optional.empty(), Optional.empty(), text));
     }

@@ -2,8 +2,10 @@ package org.uitto.testkit;
 
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Passes the world to the components that Pekko creates by reflection. */
+@InternalApi
 public final class WorldSetup extends Setup {
     private final World world;
 

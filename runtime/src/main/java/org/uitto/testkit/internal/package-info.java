@@ -1,4 +1,4 @@
-/** TODO */
+/** The simulation behind the test kits. Not for applications. */
 @NullMarked
 package org.uitto.testkit.internal;
 

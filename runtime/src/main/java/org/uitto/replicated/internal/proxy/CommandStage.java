@@ -26,6 +26,7 @@ import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.StreamResults;
 import org.uitto.replicated.internal.protocol.StreamResults.StreamResult;
+import org.uitto.text.internal.Durations;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -245,8 +246,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
                 if (tick - outcome.createdAtTick <= TICKS) {
                     break; // The remaining commands are more recent.
                 } else if (outcome.isPending()) {
-                    outcome.failure = new TimeoutException(
-                            "No reply within " + org.uitto.text.internal.Durations.format(timeout));
+                    outcome.failure = new TimeoutException("No reply within " + Durations.format(timeout));
                 }
             }
             emitReplies();

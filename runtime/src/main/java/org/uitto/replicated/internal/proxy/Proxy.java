@@ -40,6 +40,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.ProxyInput.Tick;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplyWindow;
+import org.uitto.text.internal.Durations;
 
 /**
  * The client-side proxy of a replicated actor in one actor system. Every message that is not a {@link ProxyInput} is a
@@ -466,18 +467,18 @@ public final class Proxy extends AbstractBehavior<Object> {
                         command.isInDoubt()
                                 ? new ReplicationException.UnknownOutcome("Neither the leader of term " + command.term()
                                         + " nor a later one replied within "
-                                        + org.uitto.text.internal.Durations.format(settings.giveUpAfter())
+                                        + Durations.format(settings.giveUpAfter())
                                         + " (uitto.proxy.give-up-after)")
                                 : new ReplicationException.NotLeader("No leader of " + setup.group()
                                         + " accepted the command within "
-                                        + org.uitto.text.internal.Durations.format(settings.giveUpAfter()) + "; asked "
+                                        + Durations.format(settings.giveUpAfter()) + "; asked "
                                         + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
     }
 
     private void failTimedOutRead(PendingCommand read) {
         read.replyHandler()
                 .failed(new ReplicationException.NotLeader("No replica of " + setup.group() + " served the read within "
-                        + org.uitto.text.internal.Durations.format(settings.giveUpAfter()) + "; asked "
+                        + Durations.format(settings.giveUpAfter()) + "; asked "
                         + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
     }
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** A simulated cluster, and the plans and injection of its faults. */
 @NullMarked
 package org.uitto.testkit.internal.cluster;
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** The invariants of Raft, checked at every step of a simulation. */
 @NullMarked
 package org.uitto.testkit.internal.invariants;
 

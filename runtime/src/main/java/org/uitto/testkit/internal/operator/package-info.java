@@ -1,4 +1,4 @@
-/** TODO */
+/** The simulation of backups, restores, recoveries and rebuilt clusters. */
 @NullMarked
 package org.uitto.testkit.internal.operator;
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** The journal, snapshot store and executor of simulated actor systems. */
 @NullMarked
 package org.uitto.testkit.internal.plugins;
 

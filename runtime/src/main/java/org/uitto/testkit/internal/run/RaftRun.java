@@ -40,6 +40,7 @@ import org.uitto.testkit.internal.support.Fault;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.support.StateCorruptor;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.text.internal.Durations;
 
 /** One run of {@link RaftSimulation}. */
 public final class RaftRun {
@@ -248,7 +249,7 @@ public final class RaftRun {
             throw new Finding(
                     Finding.Kind.NO_ANSWER,
                     "Only " + history.endedCount() + " of " + count + " operations completed in "
-                            + org.uitto.text.internal.Durations.format(MAX_DURATION));
+                            + Durations.format(MAX_DURATION));
         }
     }
 
@@ -265,8 +266,8 @@ public final class RaftRun {
         if (!replied) {
             throw new Finding(
                     Finding.Kind.NO_ANSWER,
-                    "No replies within " + org.uitto.text.internal.Durations.format(RECOVERY_TIMEOUT)
-                            + " after the last fault: " + replicas.refresh().values());
+                    "No replies within " + Durations.format(RECOVERY_TIMEOUT) + " after the last fault: "
+                            + replicas.refresh().values());
         }
     }
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** Protocol traces, and their check against a specification of Raft. */
 @NullMarked
 package org.uitto.testkit.internal.trace;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks binary compatibility with all releases. {@code released-api.txt} lists the public types of persistence and runtime outside
- * {@code internal} packages, and the embedded servers, each with its supertypes and its public and protected members.
+ * {@code internal} packages, and the documented types of the samples, each with its supertypes and its public and protected members.
  *
  * <p>The list has all of 0.2, and all of 0.1 except the engine types and members that 0.2 had already made internal. {@code
  * ReleasedSourcesTest} also compiles and runs the samples of 0.1.
@@ -39,7 +39,16 @@ class ReleasedApiTest {
     private static final Path LIST = Path.of("src/test/resources/released-api.txt");
     private static final Pattern LIBRARY_TYPE =
             Pattern.compile("org\\.uitto\\.(?!samples\\.|tools\\.|laboratory\\.|.*internal\\.).*");
-    private static final Pattern SERVER_TYPE = Pattern.compile(".*\\.(EmbeddedRedis|EmbeddedEtcd|SettingsRefused)");
+
+    /** The types of the samples that a released page or configuration file names, with their nested types. */
+    private static final Pattern SAMPLE_TYPE = Pattern.compile("org\\.uitto\\.(samples|tools|laboratory).*\\.("
+            + ("EmbeddedRedis EmbeddedEtcd SettingsRefused Account AppendLog BalanceView ClusterPage Counter Fault "
+                            + "Guard KeyedStore KeyedStoreRegistrar LargeStore LargeStoreRegistrar LogFailure LogMessage LoopbackPorts "
+                            + "Main Nemesis Operate PageActions PeerClient PeerNode RedisRegistrar Schedule "
+                            + "Seats SlowJournal StoreRegistrar Teller Testbed TextEntity")
+                    .replace(' ', '|')
+            + ")(\\$.*)?");
+
     private static final String INDENT = "  ";
 
     @Test
@@ -91,7 +100,7 @@ class ReleasedApiTest {
                     .toList()) {
                 String name = file.replace(".class", "").replace('/', '.');
                 if (LIBRARY_TYPE.matcher(name).matches()
-                        || SERVER_TYPE.matcher(name).matches()) {
+                        || SAMPLE_TYPE.matcher(name).matches()) {
                     Class<?> type = Class.forName(name, false, loader);
                     if (isAccessible(type)) {
                         types.computeIfAbsent(name, absent -> new TreeSet<>()).addAll(describe(type, false));

@@ -1,4 +1,4 @@
-/** Tests of how clusters are kept in balance. */
+/** Tests of rebalancing. */
 @NullMarked
 package org.uitto.balance;
 

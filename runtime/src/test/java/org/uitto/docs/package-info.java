@@ -1,4 +1,4 @@
-/** Holds the pages of the documentation against what they are about. */
+/** Checks the documentation against the code. */
 @NullMarked
 package org.uitto.docs;
 

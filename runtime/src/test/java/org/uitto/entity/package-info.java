@@ -1,4 +1,4 @@
-/** Tests of entities: their host by hand, on simulated clusters and over the network, and their bytes. */
+/** Tests of entities: the host alone, simulated and loopback clusters, and serialization. */
 @NullMarked
 package org.uitto.entity;
 

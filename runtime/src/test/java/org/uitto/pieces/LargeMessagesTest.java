@@ -26,15 +26,15 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.pieces.PieceMessage.Chunk;
 
-/** Messages of any size between two actor systems. */
+/** Tests messages of any size between two actor systems. */
 @Timeout(120)
 class LargeMessagesTest {
-    /** A message. */
+
     public record Parcel(int number, String content) implements KryoSerializable {}
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LARGE = 3 << 20;
-    private static final int ROOM = 72 << 20;
+    private static final int BUFFER_BYTES = 72 << 20;
     private static final Config CONFIG = ConfigFactory.parseString("""
             pekko.actor.provider = remote
             pekko.remote.warn-about-direct-use = off
@@ -47,19 +47,19 @@ class LargeMessagesTest {
     private final LargeMessages messages = LargeMessages.get(here.system());
     private final TestProbe<Parcel> receiver = there.createTestProbe();
 
-    /** The actor there, as it is known here. */
-    private final ActorRef<Parcel> remote = known(receiver.getRef());
+    /** The remote reference to the receiver. */
+    private final ActorRef<Parcel> remote = remoteRef(receiver.getRef());
 
-    private ActorRef<Parcel> known(ActorRef<Parcel> actorThere) {
+    private ActorRef<Parcel> remoteRef(ActorRef<Parcel> actorThere) {
         return ActorRefResolver.get(here.system())
                 .resolveActorRef(ActorRefResolver.get(there.system()).toSerializationFormat(actorThere));
     }
 
-    /** The first connection may take longer than a large message is tried. */
+    /** Establishing the first connection may take longer than a large message is retried. */
     @BeforeEach
     void connect() {
         remote.tell(new Parcel(0, ""));
-        receiver.receiveMessage(PATIENCE);
+        receiver.receiveMessage(TIMEOUT);
     }
 
     @AfterEach
@@ -68,8 +68,8 @@ class LargeMessagesTest {
         there.shutdownTestKit();
     }
 
-    private void awaitNothingHeld() {
-        here.createTestProbe().awaitAssert(PATIENCE, () -> {
+    private void awaitIdle() {
+        here.createTestProbe().awaitAssert(TIMEOUT, () -> {
             assertTrue(messages.isIdle());
             return null;
         });
@@ -80,7 +80,7 @@ class LargeMessagesTest {
     }
 
     @Test
-    void theyArriveInOrderWhateverTheirSize() {
+    void deliversMessagesOfAnySizeInOrder() {
         LargeMessages.get(there.system()).hub();
         List<Integer> numbers = new ArrayList<>();
 
@@ -88,30 +88,30 @@ class LargeMessagesTest {
             send(number, number % 4 == 1 ? LARGE : 10);
         }
         for (int number = 0; number < 12; number++) {
-            Parcel parcel = receiver.receiveMessage(PATIENCE);
+            Parcel parcel = receiver.receiveMessage(TIMEOUT);
             assertEquals(parcel.number() % 4 == 1 ? LARGE : 10, parcel.content().length());
             numbers.add(parcel.number());
         }
 
         assertEquals(List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), numbers);
-        awaitNothingHeld();
+        awaitIdle();
     }
 
     @Test
-    void whatIsOnItsWayIsNotSentAgain() {
+    void doesNotResendAMessageInTransit() {
         LargeMessages.get(there.system()).hub();
 
         send(1, LARGE);
         send(1, LARGE);
         send(2, 10);
 
-        assertEquals(1, receiver.receiveMessage(PATIENCE).number());
-        assertEquals(2, receiver.receiveMessage(PATIENCE).number());
-        awaitNothingHeld();
+        assertEquals(1, receiver.receiveMessage(TIMEOUT).number());
+        assertEquals(2, receiver.receiveMessage(TIMEOUT).number());
+        awaitIdle();
     }
 
     @Test
-    void othersAreNotHeldUp() {
+    void largeMessagesDoNotBlockASmallOne() {
         LargeMessages.get(there.system()).hub();
         for (int number = 0; number < 4; number++) {
             messages.tell(remote, new Parcel(number, "x".repeat(LARGE)), LARGE);
@@ -121,46 +121,46 @@ class LargeMessagesTest {
 
         List<Integer> numbers = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            numbers.add(receiver.receiveMessage(PATIENCE).number());
+            numbers.add(receiver.receiveMessage(TIMEOUT).number());
         }
-        assertTrue(numbers.indexOf(9) < 4, numbers + " have come");
+        assertTrue(numbers.indexOf(9) < 4, "received " + numbers);
     }
 
-    /** Has somebody send {@code totalBytes} to the other system, of which nothing comes. */
+    /** Announces an upload of {@code totalBytes} to the other system, but sends no data. */
     private void upload(ActorRef<Object> from, long number, int totalBytes) {
         ActorRef<Object> hub = LargeMessages.get(there.system()).hub().unsafeUpcast();
         hub.tell(new Chunk(from, number, "", false, 1, totalBytes, 0, new byte[0]));
     }
 
     @Test
-    void whatAGroupWaitsForGoesOnWhileClientsTakeAllRoomAndOnlyLateRepliesAreLost() {
+    void aFullBufferPassesUrgentMessagesAndDropsOnlyLateReplies() {
         ActorRef<Object> uploader = there.<Object>createTestProbe().getRef();
-        upload(uploader, 1, ROOM);
+        upload(uploader, 1, BUFFER_BYTES);
         Parcel[] parcels = new Parcel[5];
         for (int number = 0; number < parcels.length; number++) {
             parcels[number] = new Parcel(number, "x".repeat(LARGE));
         }
 
-        messages.tell(remote, parcels[0], ROOM);
-        messages.tell(remote, parcels[1], ROOM);
-        messages.tellInOrder(remote, parcels[2], ROOM, 1);
-        messages.tellInOrder(remote, parcels[3], ROOM, 2);
+        messages.tell(remote, parcels[0], BUFFER_BYTES);
+        messages.tell(remote, parcels[1], BUFFER_BYTES);
+        messages.tellInOrder(remote, parcels[2], BUFFER_BYTES, 1);
+        messages.tellInOrder(remote, parcels[3], BUFFER_BYTES, 2);
         assertEquals(3, messages.waitingFor(remote));
-        messages.tellUrgently(remote, parcels[4], ROOM, 3);
+        messages.tellUrgently(remote, parcels[4], BUFFER_BYTES, 3);
 
-        assertEquals(4, receiver.receiveMessage(PATIENCE).number());
+        assertEquals(4, receiver.receiveMessage(TIMEOUT).number());
         upload(uploader, 2, 1);
-        assertEquals(0, receiver.receiveMessage(PATIENCE).number());
-        assertEquals(2, receiver.receiveMessage(PATIENCE).number());
-        assertEquals(3, receiver.receiveMessage(PATIENCE).number());
-        awaitNothingHeld();
+        assertEquals(0, receiver.receiveMessage(TIMEOUT).number());
+        assertEquals(2, receiver.receiveMessage(TIMEOUT).number());
+        assertEquals(3, receiver.receiveMessage(TIMEOUT).number());
+        awaitIdle();
         assertEquals(0, messages.waitingFor(remote));
     }
 
     @Test
-    void whoeverAsksCanSeeThatALargeAnswerIsComing() throws Exception {
+    void anAskerCanDetectAnIncomingLargeReply() throws Exception {
         ActorRef<Object> uploader = there.<Object>createTestProbe().getRef();
-        upload(uploader, 1, ROOM); // So that the answer has to wait.
+        upload(uploader, 1, BUFFER_BYTES); // Fills the receive buffer, so that the reply has to wait.
         LargeMessages its = LargeMessages.get(there.system());
         AtomicReference<ActorRef<Parcel>> replyTo = new AtomicReference<>();
         CompletionStage<Parcel> answer = AskPattern.ask(
@@ -169,29 +169,29 @@ class LargeMessagesTest {
                     replyTo.set(asker);
                     return "question";
                 },
-                PATIENCE,
+                TIMEOUT,
                 there.system().scheduler());
         ActorRef<Parcel> asker = Objects.requireNonNull(replyTo.get());
         assertFalse(its.isComing(asker));
 
-        messages.tell(known(asker), new Parcel(1, "x".repeat(LARGE)), LARGE);
+        messages.tell(remoteRef(asker), new Parcel(1, "x".repeat(LARGE)), LARGE);
 
         TestProbe<Object> probe = there.createTestProbe();
-        probe.awaitAssert(PATIENCE, () -> {
+        probe.awaitAssert(TIMEOUT, () -> {
             assertTrue(its.isComing(asker));
             return null;
         });
         assertFalse(its.isComing(receiver.getRef()));
         upload(uploader, 2, 1);
         assertEquals(1, answer.toCompletableFuture().get(60, TimeUnit.SECONDS).number());
-        probe.awaitAssert(PATIENCE, () -> {
+        probe.awaitAssert(TIMEOUT, () -> {
             assertFalse(its.isComing(asker));
             return null;
         });
     }
 
     @Test
-    void whatCouldNotBeReadIsRefusedBeforeItIsSentAndTheNextGoesOn() {
+    void refusesAnOversizedMessageAndSendsTheNext() {
         Config small = ConfigFactory.parseString("uitto.kryo.limits.max-message-bytes = 2 MiB")
                 .withFallback(CONFIG);
         ActorTestKit smaller = ActorTestKit.create("smaller", small);
@@ -207,7 +207,7 @@ class LargeMessagesTest {
                         messages.tellInOrder(actor, new Parcel(1, "x".repeat(LARGE)), LARGE, 1);
                         messages.tellInOrder(actor, new Parcel(2, "x".repeat(LARGE)), LARGE, 2);
                         messages.tellInOrder(actor, new Parcel(3, "x".repeat(1 << 20)), 1 << 20, 3);
-                        assertEquals(3, probe.receiveMessage(PATIENCE).number());
+                        assertEquals(3, probe.receiveMessage(TIMEOUT).number());
                         return null;
                     });
         } finally {
@@ -216,15 +216,15 @@ class LargeMessagesTest {
     }
 
     @Test
-    void nothingIsLeftOfWhatNobodyTakes() {
+    void discardsMessagesThatNoReceiverAccepts() {
         send(1, LARGE);
         send(2, 10);
         assertFalse(messages.isIdle());
 
-        awaitNothingHeld();
+        awaitIdle();
         LargeMessages.get(there.system()).hub();
         send(3, LARGE);
 
-        assertEquals(3, receiver.receiveMessage(PATIENCE).number());
+        assertEquals(3, receiver.receiveMessage(TIMEOUT).number());
     }
 }

@@ -1,4 +1,4 @@
-/** Tests of messages in pieces. */
+/** Tests of message chunking. */
 @NullMarked
 package org.uitto.pieces;
 

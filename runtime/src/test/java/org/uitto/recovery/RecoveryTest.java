@@ -32,11 +32,11 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** Three of five nodes are lost for good, and come back all the same. */
+/** Tests recovery after three of five nodes were declared permanently lost, and then return. */
 @Tag("thorough")
 @Timeout(180)
 class RecoveryTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
     private static final String NAME = "one";
 
@@ -68,16 +68,16 @@ class RecoveryTest {
 
     private static long ask(ActorSystem<?> system, Function<ActorRef<Long>, Counter.Command> command) throws Exception {
         return joined(AskPattern.<Counter.Command, Long>ask(
-                Raft.get(system).ref(Counter.Command.class, NAME), command::apply, PATIENCE, system.scheduler()));
+                Raft.get(system).ref(Counter.Command.class, NAME), command::apply, TIMEOUT, system.scheduler()));
     }
 
     private GroupStatus status(ActorSystem<?> client, String node) throws Exception {
-        return joined(Raft.get(client).operations().status(NAME, cluster.contact(node), PATIENCE))
+        return joined(Raft.get(client).operations().status(NAME, cluster.contact(node), TIMEOUT))
                 .group();
     }
 
     private void awaitStatus(ActorSystem<?> client, String node, Predicate<GroupStatus> wanted) throws Exception {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             GroupStatus status = status(client, node);
             if (wanted.test(status)) {
@@ -87,8 +87,8 @@ class RecoveryTest {
         }
     }
 
-    /** Any of them can be spared: each has all that was written, and knows that it is committed. */
-    private void awaitAllHaveAll(ActorSystem<?> client) throws Exception {
+    /** Waits until every node has all entries and knows that they are committed, so that any of them can be lost. */
+    private void awaitFullyReplicated(ActorSystem<?> client) throws Exception {
         long last = 0;
         for (String node : NODES) {
             last = Math.max(last, status(client, node).lastLog().index());
@@ -99,11 +99,14 @@ class RecoveryTest {
         }
     }
 
-    /** The plan as soon as its obstacle is as {@code expected}: on a busy machine a node may answer too late at first. */
+    /**
+     * Retries until the plan's obstacle matches {@code expected}, because on a busy machine a node may reply too late
+     * at first.
+     */
     private static RecoveryPlan plan(ActorSystem<?> system, Predicate<String> expected, String... lost)
             throws Exception {
         Collection<NodeId> nodes = Set.of(lost).stream().map(NodeId::new).toList();
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             RecoveryPlan plan =
                     joined(Raft.get(system).operations().recovery().plan(NAME, nodes, Duration.ofSeconds(3)));
@@ -119,7 +122,7 @@ class RecoveryTest {
     }
 
     @Test
-    void theOthersGoOnAndTheLostOnesEndIfTheyComeBack() throws Exception {
+    void survivorsContinueAndReturningLostNodesHalt() throws Exception {
         try (cluster) {
             NODES.forEach(this::start);
             ActorSystem<Void> client = cluster.startClient("client");
@@ -128,25 +131,25 @@ class RecoveryTest {
                     MembershipOutcome.Result.DONE,
                     joined(Raft.get(client)
                                     .operations()
-                                    .changeMembers(NAME, MembershipChange.NONE.agreeingOn(2), PATIENCE))
+                                    .changeMembers(NAME, MembershipChange.NONE.agreeingOn(2), TIMEOUT))
                             .result());
-            awaitAllHaveAll(client);
+            awaitFullyReplicated(client);
             assertObstacle("nothing is lost", client, "c");
             List.of("c", "d", "e").forEach(cluster::stop);
 
             assertObstacle("[e] did not reply", client, "c", "d");
             assertObstacle("not lost", client, "b", "c", "d", "e");
             assertObstacle("not members", client, "c", "d", "e", "x");
-            start("d", "d-anew"); // As an orchestrator does it.
+            start("d", "d-anew"); // With an empty disk, as an orchestrator would restart it.
             RecoveryPlan plan = plan(client, String::isEmpty, "c", "d", "e");
             assertEquals(Optional.empty(), plan.obstacle());
             assertTrue(plan.lastWritten().isPresent());
             RecoveryOutcome outcome =
-                    joined(Raft.get(client).operations().recovery().carryOut(plan, PATIENCE));
+                    joined(Raft.get(client).operations().recovery().carryOut(plan, TIMEOUT));
 
             assertEquals(new RecoveryOutcome(RecoveryOutcome.Result.DONE, ""), outcome);
             assertEquals(6, ask(client, replyTo -> new Counter.Increment(1, replyTo)));
-            assertEquals(2, status(client, "a").configuration().version(), "what was agreed on still holds");
+            assertEquals(2, status(client, "a").configuration().version(), "the agreed protocol version is kept");
 
             List.of("c", "e").forEach(this::start);
             for (String node : List.of("c", "e")) {
@@ -162,7 +165,7 @@ class RecoveryTest {
                         .changeMembers(
                                 NAME,
                                 MembershipChange.NONE.adding(new NodeId(node), Member.at(cluster.contact(node))),
-                                PATIENCE));
+                                TIMEOUT));
                 assertEquals(MembershipOutcome.Result.DONE, added.result(), added::toString);
             }
             assertEquals(8, ask(client, replyTo -> new Counter.Increment(1, replyTo)));

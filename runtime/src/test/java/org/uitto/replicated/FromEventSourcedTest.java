@@ -12,10 +12,10 @@ import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.internal.effect.Step;
 
-/** Behaviors in the ways in which people write an {@code EventSourcedBehavior}, with their imports and their superclass changed. */
-@SuppressWarnings("SameNameButDifferent") // As each of them would have it in a file of its own.
+/** Tests common styles of {@code EventSourcedBehavior}, with only the imports and the superclass changed. */
+@SuppressWarnings("SameNameButDifferent") // Each behavior would normally be in its own file.
 class FromEventSourcedTest {
-    /** No state before the first event, a class of state for each part of its life, and handlers that take what they need. */
+    /** Has a null empty state, one state class per lifecycle phase, and handlers with varying parameter lists. */
     private static final class Account extends ReplicatedBehavior<Account.Command, Account.Event, Account.State> {
         interface Command {}
 
@@ -113,7 +113,7 @@ class FromEventSourcedTest {
         }
     }
 
-    /** A state that is optional, and a builder for each of its parts, put together at the end. */
+    /** Has an optional state, with one builder per case, combined at the end. */
     private static final class Post extends ReplicatedBehavior<Post.Command, String, Optional<String>> {
         interface Command {}
 
@@ -161,7 +161,7 @@ class FromEventSourcedTest {
         }
     }
 
-    /** The last five: commands that need no state, and a last case with nothing behind it. */
+    /** Keeps the last five items. Its commands ignore the state, and its catch-all case needs no {@code build()}. */
     private static final class Recent extends ReplicatedBehavior<Object, Recent.Event, List<String>> {
         sealed interface Event {}
 
@@ -200,7 +200,7 @@ class FromEventSourcedTest {
         }
     }
 
-    /** What was a {@code DurableStateBehavior}: the new state is its own event. */
+    /** Ported from a {@code DurableStateBehavior}: the event is the new state. */
     private static final class Tally extends ReplicatedBehavior<Integer, Integer, Integer> {
         @Override
         protected Integer emptyState() {
@@ -227,7 +227,7 @@ class FromEventSourcedTest {
     }
 
     @Test
-    void aStateThatBeginsAsNullHasAClassForEachPartOfItsLife() {
+    void supportsANullEmptyStateAndStateTypes() {
         Rehearsal<Account.Command, Account.Event, Account.State> account = Rehearsal.of(new Account());
         Account.State open = after(
                 account,
@@ -250,11 +250,11 @@ class FromEventSourcedTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> account.handle(account.emptyState(), new Account.Deposit(1, Rehearsal.asker())),
-                "null is of no class");
+                "null matches no state type");
     }
 
     @Test
-    void buildersPutTogetherAreTriedOneAfterTheOther() {
+    void combinedBuildersAreTriedInOrder() {
         Rehearsal<Post.Command, String, Optional<String>> post = Rehearsal.of(new Post());
         Optional<String> written =
                 after(post, List.of(new Post.Write("a"), new Post.Append("b"), new Post.Write("forgotten")));
@@ -267,7 +267,7 @@ class FromEventSourcedTest {
     }
 
     @Test
-    void theLastCaseNeedsNothingBehindIt() {
+    void aCatchAllCaseNeedsNoBuildCall() {
         Rehearsal<Object, Recent.Event, List<String>> recent = Rehearsal.of(new Recent());
 
         assertEquals(List.of("b", "c", "d", "e", "f"), after(recent, List.of("a", "b", "c", "d", "e", "f", 'x')));
@@ -280,14 +280,14 @@ class FromEventSourcedTest {
     }
 
     @Test
-    void casesPutTogetherAreThoseOfTheirOwnStates() {
+    void combinedCasesKeepTheirStatePredicates() {
         CommandHandlerBuilder<String, String, Number> builder = new CommandHandlerBuilder<>();
         EffectFactory<String, Number> effects = new EffectFactory<>();
         var any = builder.forNonNullState().onCommand(String.class, () -> effects.persist("any"));
         var small = builder.forState(Integer.class, number -> number < 10)
                 .onCommand("x"::equals, (number, command) -> effects.persist("small " + number));
 
-        assertEquals(List.of("any"), builder.build().apply(1, "x").events(), "the first that was added");
+        assertEquals(List.of("any"), builder.build().apply(1, "x").events(), "the first matching case wins");
         CommandHandler<String, String, Number> both = small.orElse(any).build();
         assertEquals(List.of("small 1"), both.apply(1, "x").events());
         assertEquals(List.of("any"), both.apply(10, "x").events());
@@ -296,7 +296,7 @@ class FromEventSourcedTest {
     }
 
     @Test
-    void aCallbackMaySayWhatItKnowsOfTheState() {
+    void aCallbackMayDeclareAStateSubtype() {
         List<Object> seen = new ArrayList<>();
         Effect<String, Number> effect = new EffectFactory<String, Number>()
                 .none()

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReadTokenTest {
     @Test
-    void saysSomethingOfEachActor() {
+    void combinesTheTokensOfSeveralGroups() {
         ReadToken token = ReadToken.ofAll(List.of(new ReadToken(4711), new ReadToken(0), new ReadToken(7)));
 
         assertEquals("4711/0/7", token.toString());
@@ -24,7 +24,7 @@ class ReadTokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "1/", "1/-1", "/", "a", "1.2"})
-    void refusesWhatIsNone(String text) {
+    void rejectsMalformedText(String text) {
         assertThrows(IllegalArgumentException.class, () -> ReadToken.parse(text));
     }
 }

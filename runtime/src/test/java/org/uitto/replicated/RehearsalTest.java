@@ -20,7 +20,7 @@ class RehearsalTest {
     private final TestInbox<Long> inbox = TestInbox.create();
 
     @Test
-    void saysWhatACommandComesTo() {
+    void returnsTheEventsStateAndRepliesOfACommand() {
         var outcome = rehearsal.handle(new State(3), new Counter.Increment(2, inbox.getRef()));
 
         assertEquals(List.of(new Incremented(2)), outcome.events());
@@ -42,8 +42,8 @@ class RehearsalTest {
         assertEquals(new State(4), rehearsal.apply(new State(1), new Incremented(3)));
     }
 
-    /** As with Pekko, where an empty state may be null. */
-    @SuppressWarnings("NullAway") // So it is where the type does not say it.
+    /** Has a null empty state, as Pekko allows. */
+    @SuppressWarnings("NullAway") // The type does not declare that the state is nullable.
     private static final class Note extends ReplicatedBehavior<String, String, String> {
         @Override
         protected String emptyState() {
@@ -68,7 +68,7 @@ class RehearsalTest {
     }
 
     @Test
-    void aStateMayBeNullAndWhatHasNoCaseIsNamed() {
+    void acceptsANullStateAndNamesAnUnhandledMessage() {
         Rehearsal<String, String, String> note = Rehearsal.of(new Note());
 
         assertEquals("milk", note.handle(note.emptyState(), "milk").state());
@@ -78,7 +78,7 @@ class RehearsalTest {
                 () -> new EventHandlerBuilder<Object, Object>().build().apply(none(), 1));
     }
 
-    @SuppressWarnings("NullAway") // A state that is null, where the type does not say so.
+    @SuppressWarnings("NullAway") // The type does not declare that the state is nullable.
     private static Object none() {
         return null;
     }
@@ -113,7 +113,7 @@ class RehearsalTest {
         }
     }
 
-    /** Its event is of a class that no setting names. */
+    /** Its event class has no Kryo registration. */
     private static final class Unregistered extends ReplicatedBehavior<String, Unregistered.Said, String> {
         record Said(String word) {}
 
@@ -134,7 +134,7 @@ class RehearsalTest {
     }
 
     @Test
-    void throwsWhatAHandlerThrows() {
+    void propagatesAHandlersException() {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> rehearsal.handle(rehearsal.emptyState(), new Counter.Fail(inbox.getRef())));

@@ -9,25 +9,28 @@ import java.io.File;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The shipped files name the databases of a node whose settings are laid over theirs in code as if they had stood there before. */
+/**
+ * The shipped files derive a node's database names correctly even if its settings are overridden in code, after the
+ * files were resolved.
+ */
 class DatabaseSettingsTest {
     private static final List<String> PLUGINS = List.of("jdbc-journal", "jdbc-snapshot-store");
 
     @Test
-    void eachNodeHasItsOwnFileOfH2() {
+    void eachNodeHasItsOwnH2File() {
         for (String node : new String[] {"a", "b"}) {
-            Config settings = laidOver("uitto.node = " + node, "journal-h2.conf");
+            Config settings = overridden("uitto.node = " + node, "journal-h2.conf");
 
             assertUrls("jdbc:h2:file:./data/" + node + "/h2;WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE", settings);
         }
         assertUrls(
                 "jdbc:h2:file:/var/x;WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE",
-                laidOver("uitto { node = a }, uitto-h2.file = /var/x", "journal-h2.conf"));
+                overridden("uitto { node = a }, uitto-h2.file = /var/x", "journal-h2.conf"));
     }
 
     @Test
-    void eachNodeHasItsOwnDatabaseOfPostgresql() {
-        Config settings = laidOver(
+    void eachNodeHasItsOwnPostgresqlDatabase() {
+        Config settings = overridden(
                 "uitto { cluster = shop, node = a }, uitto-postgresql { server = \"db:5432\", user = me, password = secret }",
                 "journal-postgresql.conf");
 
@@ -40,11 +43,11 @@ class DatabaseSettingsTest {
         }
         assertUrls(
                 "jdbc:postgresql://127.0.0.1:5432/mine?options=-c%20synchronous_commit=on&reWriteBatchedInserts=true",
-                laidOver("uitto.node = a, uitto-postgresql.database = mine", "journal-postgresql.conf"));
+                overridden("uitto.node = a, uitto-postgresql.database = mine", "journal-postgresql.conf"));
     }
 
     @Test
-    void whatIsRightStaysAsItIs() {
+    void leavesCorrectSettingsUnchanged() {
         for (String file : new String[] {"journal-h2.conf", "journal-postgresql.conf"}) {
             Config loadedLast = ConfigFactory.load(
                     ConfigFactory.parseString("uitto.node = a").withFallback(file(file)));
@@ -67,7 +70,7 @@ class DatabaseSettingsTest {
         return ConfigFactory.load(file(file));
     }
 
-    private static Config laidOver(String settings, String file) {
+    private static Config overridden(String settings, String file) {
         return corrected(ConfigFactory.parseString(settings).withFallback(loaded(file)));
     }
 

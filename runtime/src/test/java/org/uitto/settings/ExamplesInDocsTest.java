@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whoever copies settings from a page is not told that something is wrong with them. */
+/** Settings that are copied from the docs cause no warning or error. */
 class ExamplesInDocsTest {
     private static final Pattern EXAMPLE = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);
     private static final Config DEFAULTS = ConfigFactory.defaultReference();
 
-    /** What a page leaves to the environment. */
+    /** The environment variables that the pages use. */
     private static final Config ENVIRONMENT = ConfigFactory.parseString(
             "NODE = a, POD_NAME = wallet-0, PORT = 7351, PORT_A = 7351, PORT_B = 7352, PORT_C = 7353");
 
@@ -46,7 +46,7 @@ class ExamplesInDocsTest {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void settingsOnThePagesAreFaultless(Path page) {
+    void documentedSettingsPassTheReview(Path page) {
         for (String example : examples(page)) {
             Config settings = ConfigFactory.parseString(inItsBlock(example))
                     .withFallback(ENVIRONMENT)
@@ -56,7 +56,7 @@ class ExamplesInDocsTest {
         }
     }
 
-    /** Beside a single setting its example stands as it does in that setting's block. */
+    /** Wraps an example that the page shows without its enclosing block. */
     private static String inItsBlock(String example) {
         if (example.startsWith("members")) {
             return "uitto { " + example + "\n}";

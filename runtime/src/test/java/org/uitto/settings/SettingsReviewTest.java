@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing under {@code uitto} is taken without a word when it is hardly meant, and nothing is refused that works. */
+/** Likely mistakes under {@code uitto} are never accepted silently, and working settings are never refused. */
 class SettingsReviewTest {
     private static final Config DEFAULTS = ConfigFactory.defaultReference();
 
@@ -42,7 +42,7 @@ class SettingsReviewTest {
                 "uitto.my-journal { class = \"a.Journal\", directroy = \"x\" }",
                 "uitto.snapshot-store.directory = ${user.home}\"/snapshots\"",
             })
-    void whatIsMeantIsTakenWithoutAWord(String settings) {
+    void acceptsValidSettingsWithoutFindings(String settings) {
         assertEquals(List.of(), findings(settings));
     }
 
@@ -57,7 +57,7 @@ class SettingsReviewTest {
                     uitto.snapshotStore.directory = x               | uitto.snapshot-store.directory
                     uitto.log.jurnal = jdbc-journal                 | uitto.log.journal
                     """)
-    void aMisspelledPlaceForDataIsRefusedWhileThereAreNone(String settings, String meant) throws IOException {
+    void refusesAMisspelledDataSettingUnlessDataExists(String settings, String meant) throws IOException {
         Config known = ConfigFactory.parseString("uitto { journal.directory = \"" + folder
                         + "/journal\", snapshot-store.directory = \"" + folder + "/snapshots\" }")
                 .withFallback(DEFAULTS);
@@ -87,7 +87,7 @@ class SettingsReviewTest {
                     uitto.raft.max-append-bytes = 192 B             | "192 B" is the default, 192 KiB, with another unit
                     uitto.raft.resend-interval = 500s               | "500s" is the default, 500 ms, with another unit
                     """)
-    void whatIsHardlyMeantButWorksIsSaidAndHarmsNobody(String settings, String text) {
+    void onlyWarnsOfHarmlessMistakes(String settings, String text) {
         List<Finding> findings = findings(settings);
 
         assertEquals(List.of(false), findings.stream().map(Finding::isRefused).toList(), findings.toString());
@@ -112,7 +112,7 @@ class SettingsReviewTest {
                     uitto.proxy = 5                                 | it is a block of settings
                     uitto.journal.directory = [a]                   | one value is needed
                     """)
-    void aValueThatIsHardlyMeantIsRefusedWithTheRightSpelling(String settings, String text) {
+    void refusesAnImplausibleValueWithASuggestion(String settings, String text) {
         List<Finding> findings = findings(settings);
 
         assertEquals(List.of(true), findings.stream().map(Finding::isRefused).toList(), findings.toString());
@@ -131,7 +131,7 @@ class SettingsReviewTest {
                     ""                                              | it is empty
                     "data/journal "                                 | space
                     """)
-    void aFolderThatNobodyWouldMakeIsRefused(String name, String text) {
+    void refusesAnImplausibleDirectoryName(String name, String text) {
         for (String block : new String[] {"journal", "snapshot-store"}) {
             List<Finding> findings = findings("uitto." + block + ".directory = " + name);
 

@@ -16,7 +16,7 @@ class NodeKeysTest {
     }
 
     @Test
-    void theKeysAreThoseOfTheNodeThatIsNamedInCode() {
+    void derivesTheKeyStoreFromANodeNameSetInCode() {
         assertEquals("tls/a.p12", keyStore("uitto.node = a"));
         assertEquals(
                 "tls/client.p12", keyStore("pekko.remote.artery.ssl.config-ssl-engine.key-store = \"tls/client.p12\""));

@@ -46,10 +46,10 @@ import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.replicated.Consistency;
 
-/** What three nodes and a client tell OpenTelemetry of a command. */
+/** Tests the spans that three nodes and a client report to OpenTelemetry for a command. */
 @Timeout(120)
 class TracesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final String WRITE = "uitto.write";
 
@@ -84,7 +84,7 @@ class TracesTest {
 
     private CompletionStage<Long> ask(Function<ActorRef<Long>, Counter.Command> command) {
         return AskPattern.<Counter.Command, Long>ask(
-                Raft.get(client).ref(Counter.Command.class, "counter"), command::apply, PATIENCE, client.scheduler());
+                Raft.get(client).ref(Counter.Command.class, "counter"), command::apply, TIMEOUT, client.scheduler());
     }
 
     private CompletionStage<Long> increment() {
@@ -104,7 +104,7 @@ class TracesTest {
         UittoTracing.bind(client, openTelemetry);
     }
 
-    /** The one of this name in the trace that {@code root} began. */
+    /** Returns the only span with this name in the trace of {@code root}. */
     private SpanData span(Span root, String name) {
         List<SpanData> named =
                 spans(root).stream().filter(span -> span.getName().equals(name)).toList();
@@ -130,7 +130,7 @@ class TracesTest {
     }
 
     @Test
-    void theTraceOfAnAskGoesFromTheCallerOverTheLeaderToTheReply() {
+    void tracesAnAskFromCallerThroughLeaderToReply() {
         traceAll();
 
         Span caller =
@@ -170,7 +170,7 @@ class TracesTest {
     }
 
     @Test
-    void eachNodeTellsWhenItHasWrittenACommandAndWhichOthersWithIt() {
+    void eachNodeReportsAWriteSpanLinkedToItsBatch() {
         traceAll();
         await(
                 () -> {
@@ -199,7 +199,9 @@ class TracesTest {
                     .forEach(link -> assertTrue(
                             handled.containsKey(link.getSpanContext().getSpanId()), "it is another command"));
         }
-        assertTrue(writes(caller).stream().anyMatch(write -> !write.getLinks().isEmpty()), "some went together");
+        assertTrue(
+                writes(caller).stream().anyMatch(write -> !write.getLinks().isEmpty()),
+                "some commands were written in one batch");
         for (String node : NODES) {
             assertEquals(
                     50,
@@ -209,19 +211,19 @@ class TracesTest {
         }
     }
 
-    /** At least the leader's own. */
+    /** Waits for at least the leader's write span. */
     private void awaitWrite(Span caller) {
         await(() -> !writes(caller).isEmpty(), "the leader has written it");
     }
 
     @Test
-    void theNextLeaderGoesOnWithTheTrace() {
+    void theNextLeaderContinuesTheTrace() {
         traceAll();
         Span before = inSpan(() -> increment().toCompletableFuture().join());
         SpanData first = span(before, "uitto.handle");
         String leader = first.getAttributes().get(SpanAttributes.NODE);
 
-        CoordinatedShutdown.get(cluster.system(leader)) // As a crash: it hands nothing over.
+        CoordinatedShutdown.get(cluster.system(leader)) // Simulates a crash: there is no leadership transfer.
                 .run(CoordinatedShutdown.unknownReason(), Optional.of(CoordinatedShutdown.PhaseActorSystemTerminate()))
                 .toCompletableFuture()
                 .join();
@@ -242,7 +244,7 @@ class TracesTest {
                 exporter.getFinishedSpanItems().stream()
                         .filter(span -> span.getName().equals("uitto.ask") && !isIncrement(span))
                         .toList(),
-                "what the proxy tells itself is no command");
+                "the proxy's internal messages are not traced");
         assertEquals(ask.getSpanId(), handled.get(0).getParentSpanId());
         long term = handled.get(0).getAttributes().get(SpanAttributes.TERM);
         assertNotEquals(first.getAttributes().get(SpanAttributes.TERM), term);
@@ -256,7 +258,7 @@ class TracesTest {
     }
 
     @Test
-    void whatFailsSaysWhyAndReadsHaveASpan() {
+    void tracesFailuresAndReads() {
         traceAll();
 
         Span caller = inSpan(() -> {
@@ -267,7 +269,7 @@ class TracesTest {
                     1,
                     Raft.get(client)
                             .<Counter.Command, Long>read(
-                                    "counter", Consistency.linearizable(), Counter.GetValue::new, PATIENCE)
+                                    "counter", Consistency.linearizable(), Counter.GetValue::new, TIMEOUT)
                             .toCompletableFuture()
                             .join());
         });
@@ -278,7 +280,7 @@ class TracesTest {
     }
 
     @Test
-    void nothingIsTracedWithoutItNorWhatTheSamplerLeavesOutNorAfterItsEnd() {
+    void tracesNothingIfUnboundUnsampledOrClosed() {
         inSpan(() -> increment().toCompletableFuture().join());
         assertEquals(1, exporter.getFinishedSpanItems().size(), "only the caller's own");
         OpenTelemetry nothing = sampling(Sampler.alwaysOff());

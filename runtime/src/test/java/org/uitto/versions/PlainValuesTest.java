@@ -24,20 +24,20 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** What may be an event, a state or a reply, and what is found out at the start. */
+/** Tests which types may be events, states and replies, and what is checked at startup. */
 class PlainValuesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static List<String> ask(ActorSystem<Void> system, Function<ActorRef<List<String>>, Basket.Command> command)
             throws Exception {
         ActorRef<Basket.Command> basket = Raft.get(system).ref(Basket.Command.class, "basket");
-        return AskPattern.<Basket.Command, List<String>>ask(basket, command::apply, PATIENCE, system.scheduler())
+        return AskPattern.<Basket.Command, List<String>>ask(basket, command::apply, TIMEOUT, system.scheduler())
                 .toCompletableFuture()
                 .get(90, TimeUnit.SECONDS);
     }
 
     @Test
-    void valuesOfTheJdkTravelLikeRecordsAlsoWhereEachMessageIsSerialized() throws Exception {
+    void jdkValuesWorkEvenWithSerializeMessagesOn() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(Basket.CLASSES + """
                         pekko.actor.serialize-messages = on
                         uitto.log.journal = "pekko.persistence.journal.inmem"
@@ -57,7 +57,7 @@ class PlainValuesTest {
         }
     }
 
-    /** Its events have an id, and what its state holds has none. */
+    /** Its event class has a Kryo id, but the classes of its state do not. */
     static final class Forgetful extends ReplicatedBehavior<Basket.Command, Forgetful.Noted, Forgetful.State> {
         record Noted() implements KryoSerializable {}
 
@@ -82,7 +82,7 @@ class PlainValuesTest {
     }
 
     @Test
-    void whatCantBeStoredIsRefusedAtTheStartWithTheLineToAdd() throws Exception {
+    void refusesUnregisteredClassesAtStartupWithTheFix() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(Basket.CLASSES + """
                         uitto.log.journal = "pekko.persistence.journal.inmem"
                         uitto.kryo.registrations."org.uitto.versions.PlainValuesTest$Forgetful$Noted" = 3100

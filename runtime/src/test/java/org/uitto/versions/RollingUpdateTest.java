@@ -26,9 +26,9 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.role.GroupStatus.Role;
 
-/** An application is updated node by node, while it is used. */
+/** Tests a rolling update of an application that is in use. */
 class RollingUpdateTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SHOP = "shop";
 
     private final LoopbackCluster cluster;
@@ -68,7 +68,7 @@ class RollingUpdateTest {
     private <C, R> R ask(String node, Class<C> commands, Function<ActorRef<R>, C> command) throws Exception {
         ActorSystem<Void> system = cluster.system(node);
         ActorRef<C> shop = Raft.get(system).ref(commands, SHOP);
-        return joined(AskPattern.<C, R>ask(shop, command::apply, PATIENCE, system.scheduler()));
+        return joined(AskPattern.<C, R>ask(shop, command::apply, TIMEOUT, system.scheduler()));
     }
 
     private List<ShopBefore.Line> buyBefore(String node, String item) throws Exception {
@@ -91,7 +91,7 @@ class RollingUpdateTest {
 
     private ReplicaStatus status(String node) {
         try {
-            return joined(Raft.get(cluster.system(node)).operations().status(SHOP, cluster.contact(node), PATIENCE));
+            return joined(Raft.get(cluster.system(node)).operations().status(SHOP, cluster.contact(node), TIMEOUT));
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -99,21 +99,21 @@ class RollingUpdateTest {
 
     private void awaitLeader(String node) throws Exception {
         TestProbe<Object> waiter = TestProbe.create(cluster.system(node));
-        waiter.awaitAssert(PATIENCE, () -> {
+        waiter.awaitAssert(TIMEOUT, () -> {
             if (status(node).group().role() != Role.LEADER) {
                 Raft.get(cluster.system(node))
                         .operations()
-                        .transferLeadership(SHOP, Optional.of(new NodeId(node)), PATIENCE);
+                        .transferLeadership(SHOP, Optional.of(new NodeId(node)), TIMEOUT);
             }
             assertEquals(Role.LEADER, status(node).group().role());
             return null;
         });
     }
 
-    /** All of {@code nodes} take part, have applied the same, and have the same state. */
+    /** Waits until all {@code nodes} have the same applied index and state. */
     private void awaitAgreement(String... nodes) {
         TestProbe<Object> waiter = TestProbe.create(cluster.system(nodes[0]));
-        waiter.awaitAssert(PATIENCE, () -> {
+        waiter.awaitAssert(TIMEOUT, () -> {
             ReplicaStatus first = status(nodes[0]);
             for (String node : nodes) {
                 assertEquals(first.appliedIndex(), status(node).appliedIndex());
@@ -132,7 +132,7 @@ class RollingUpdateTest {
     }
 
     @Test
-    void nobodyHaltsAndNothingIsLost() throws Exception {
+    void noNodeHaltsAndNoDataIsLost() throws Exception {
         startBefore("a");
         startBefore("b");
         startAfter("c");
@@ -141,7 +141,7 @@ class RollingUpdateTest {
         assertEquals(List.of(lineAfter("tea", "green")), buyAfter("c", "tea", "green"));
         assertEquals(List.of(new ShopBefore.Line("tea", 1), new ShopBefore.Line("milk", 1)), buyBefore("a", "milk"));
         for (String node : List.of("a", "b")) {
-            TestProbe.create(cluster.system(node)).awaitAssert(PATIENCE, () -> {
+            TestProbe.create(cluster.system(node)).awaitAssert(TIMEOUT, () -> {
                 assertEquals(status("c").appliedIndex(), status(node).appliedIndex());
                 assertEquals(Role.FOLLOWER, status(node).group().role());
                 return null;
@@ -150,12 +150,12 @@ class RollingUpdateTest {
                     SnapshotOutcome.Result.FAILED,
                     joined(Raft.get(cluster.system(node))
                                     .operations()
-                                    .takeSnapshot(SHOP, cluster.contact(node), PATIENCE))
+                                    .takeSnapshot(SHOP, cluster.contact(node), TIMEOUT))
                             .result(),
-                    "its state is not whole");
+                    "its state lacks the unknown fields");
         }
 
-        awaitLeader("a"); // One of the old version leads a while.
+        awaitLeader("a"); // A node of the old version leads for a while.
         assertEquals(3, buyBefore("b", "soap").size());
         assertEquals(4, buyAfter("c", "salt", "fine").size());
         cluster.stop("a");
@@ -175,7 +175,7 @@ class RollingUpdateTest {
     }
 
     @Test
-    void eventsOfAnUnknownClassAreLeftToThoseWhoKnowThem() throws Exception {
+    void eventsOfAnUnknownClassAreAppliedAfterTheUpdate() throws Exception {
         startBefore("a");
         startBefore("b");
         startAfter("c");
@@ -195,7 +195,7 @@ class RollingUpdateTest {
     }
 
     @Test
-    void whoLacksEventsAnswersNothingEvenIfNobodyElseCanLead() throws Exception {
+    void aLeaderThatSkippedEventsServesNoCommands() throws Exception {
         startBefore("a");
         startBefore("b");
         startAfter("c");
@@ -209,9 +209,9 @@ class RollingUpdateTest {
         CompletionStage<ShopBefore.Shown> answer = AskPattern.ask(
                 Raft.get(system).ref(ShopBefore.Command.class, SHOP),
                 replyTo -> new ShopBefore.Buy("milk", 1, replyTo),
-                PATIENCE,
+                TIMEOUT,
                 system.scheduler());
-        TestProbe.create(system).awaitAssert(PATIENCE, () -> {
+        TestProbe.create(system).awaitAssert(TIMEOUT, () -> {
             ReplicaStatus leader = List.of(status("a"), status("b")).stream()
                     .filter(status -> status.group().role() == Role.LEADER)
                     .findFirst()
@@ -230,7 +230,7 @@ class RollingUpdateTest {
 
     @Tag("thorough")
     @Test
-    void aSnapshotOfANewerVersionIsTakenOver() throws Exception {
+    void installsASnapshotOfANewerVersion() throws Exception {
         startBefore("a");
         startAfter("c");
         startAfter("b");
@@ -244,7 +244,7 @@ class RollingUpdateTest {
                     SnapshotOutcome.Result.TAKEN,
                     joined(Raft.get(cluster.system(node))
                                     .operations()
-                                    .takeSnapshot(SHOP, cluster.contact(node), PATIENCE))
+                                    .takeSnapshot(SHOP, cluster.contact(node), TIMEOUT))
                             .result());
         }
 

@@ -9,7 +9,10 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** The next version of {@link ShopBefore}: lines have a note and a colour, in the midst of what they had, and can be cancelled. */
+/**
+ * The next version of {@link ShopBefore}: lines gain a note and a colour between their existing fields, and can be
+ * cancelled.
+ */
 public final class ShopAfter extends ReplicatedBehavior<ShopAfter.Command, ShopAfter.Event, ShopAfter.State> {
     static final String CLASSES = """
             uitto.kryo.registrations {

@@ -1,4 +1,4 @@
-/** Two versions of one application on the nodes of one cluster. */
+/** Tests of two versions of an application in one cluster. */
 @NullMarked
 package org.uitto.versions;
 

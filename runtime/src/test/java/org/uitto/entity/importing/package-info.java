@@ -1,4 +1,4 @@
-/** Entities come over from a journal that is read as those of Pekko are. */
+/** Tests of importing entities through Pekko Persistence Query. */
 @NullMarked
 package org.uitto.entity.importing;
 

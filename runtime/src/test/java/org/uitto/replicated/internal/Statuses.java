@@ -10,11 +10,11 @@ import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
 
-/** Statuses for tests that don't care for what is in them. */
+/** Creates statuses for tests to which the details do not matter. */
 public final class Statuses {
     private Statuses() {}
 
-    /** Of a follower whose log ends with {@code last}, all of it committed. */
+    /** Returns the status of a follower whose log ends with {@code last} and is fully committed. */
     public static GroupStatus follower(LogPosition last) {
         NodeId self = new NodeId("a");
         return new GroupStatus(

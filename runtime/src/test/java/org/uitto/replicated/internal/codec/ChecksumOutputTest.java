@@ -10,10 +10,10 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** A checksum of what was written, however large and in however many parts. */
+/** Tests the streaming checksum with data of any size, written in any number of parts. */
 class ChecksumOutputTest {
     @Test
-    void isThatOfTheSameBytesInOneArray() {
+    void equalsTheChecksumOfTheWholeArray() {
         Random random = new Random(7);
         Output whole = new Output(1024, -1);
         ChecksumOutput output = new ChecksumOutput();
@@ -33,7 +33,7 @@ class ChecksumOutputTest {
     }
 
     @Test
-    void nothingCanBeTakenBack() {
+    void rejectsRewinding() {
         ChecksumOutput output = new ChecksumOutput();
         output.writeInt(7);
 

@@ -255,7 +255,7 @@ final class RoundTripCheckTest {
         return value;
     }
 
-    static Stream<Object> survivors() {
+    static Stream<Object> losslessValues() {
         return Stream.of(
                 new PackagePrivate(7),
                 after(new LazyTotal(), LazyTotal::total),
@@ -272,7 +272,7 @@ final class RoundTripCheckTest {
                 Set.of(KIT.createTestProbe().ref()));
     }
 
-    static Stream<Arguments> losers() {
+    static Stream<Arguments> lossyValues() {
         Supplier<String> lambda = () -> "";
         return Stream.of(
                 arguments(new DerivedTotal(List.of(1)), "at Box.content.total, 1 becomes 0", "Remove transient"),
@@ -297,14 +297,14 @@ final class RoundTripCheckTest {
     }
 
     @ParameterizedTest
-    @MethodSource("survivors")
-    void acceptsWhatIsReadBackOrRebuilt(Object value) {
+    @MethodSource("losslessValues")
+    void acceptsValuesThatSurviveARoundTrip(Object value) {
         assertTrue(check.require(new Box(value), false));
     }
 
     @ParameterizedTest
-    @MethodSource("losers")
-    void refusesWhatIsLostEveryTimeAndNamesTheFieldAndTheRemedy(Object value, String where, String remedy) {
+    @MethodSource("lossyValues")
+    void alwaysRefusesLossyValuesNamingFieldAndRemedy(Object value, String where, String remedy) {
         useUpFirstChecks(new Box("text"));
 
         for (int attempt = 0; attempt < 10; attempt++) {

@@ -17,7 +17,7 @@ import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
 
-/** Who is told what when the states of replicas are compared. */
+/** Tests the verdicts that replicas receive when their states are compared. */
 class ComparisonRoundTest {
     private static final long INDEX = 7;
 
@@ -30,28 +30,29 @@ class ComparisonRoundTest {
         return new Participant(new NodeId(node), node + ":1~1");
     }
 
-    private static void says(ComparisonRound round, String node, String checksum) {
-        says(round, node, checksum, "v1");
+    private static void report(ComparisonRound round, String node, String checksum) {
+        report(round, node, checksum, "v1");
     }
 
-    private static void says(ComparisonRound round, String node, String checksum, String shape) {
-        round.add(new ChecksumReport(at(node), INDEX, new StateChecksum(checksum, shape)));
+    private static void report(ComparisonRound round, String node, String checksum, String schema) {
+        round.add(new ChecksumReport(at(node), INDEX, new StateChecksum(checksum, schema)));
     }
 
-    private static Map<String, Verdict> told(ComparisonRound round, boolean isOver) {
-        Map<String, Verdict> told = new TreeMap<>();
-        round.verdicts(isOver).forEach((who, judged) -> told.put(who.node().value(), judged.verdict()));
-        return told;
+    private static Map<String, Verdict> verdictsByNode(ComparisonRound round, boolean isOver) {
+        Map<String, Verdict> verdictsByNode = new TreeMap<>();
+        round.verdicts(isOver)
+                .forEach((who, judged) -> verdictsByNode.put(who.node().value(), judged.verdict()));
+        return verdictsByNode;
     }
 
     @Test
-    void theOneThatDiffersFromTwoIsToldWhoIsRight() {
+    void theDivergedReplicaLearnsWhichReplicasAgree() {
         ComparisonRound round = among("a", "b", "c");
-        says(round, "a", "1");
-        says(round, "c", "2");
-        assertEquals(Map.of(), told(round, false), "nobody can tell yet");
+        report(round, "a", "1");
+        report(round, "c", "2");
+        assertEquals(Map.of(), verdictsByNode(round, false), "no majority yet");
 
-        says(round, "b", "1");
+        report(round, "b", "1");
 
         Map<Participant, ComparisonResult> verdicts = round.verdicts(false);
         assertEquals(new ComparisonResult(INDEX, Verdict.DIFFERS, List.of(at("a"), at("b"))), verdicts.get(at("c")));
@@ -60,73 +61,73 @@ class ComparisonRoundTest {
     }
 
     @Test
-    void eachIsToldOnceAndALatecomerToo() {
+    void eachReplicaGetsOneVerdictEvenIfLate() {
         ComparisonRound round = among("a", "b", "c");
-        says(round, "a", "1");
-        says(round, "b", "1");
-        assertEquals(Map.of("a", Verdict.ALIKE, "b", Verdict.ALIKE), told(round, false));
+        report(round, "a", "1");
+        report(round, "b", "1");
+        assertEquals(Map.of("a", Verdict.ALIKE, "b", Verdict.ALIKE), verdictsByNode(round, false));
 
-        says(round, "c", "2");
+        report(round, "c", "2");
 
-        assertEquals(Map.of("c", Verdict.DIFFERS), told(round, true));
+        assertEquals(Map.of("c", Verdict.DIFFERS), verdictsByNode(round, true));
     }
 
     @Test
-    void withoutAMajorityAllAreToldThatItIsDisputedOnceNobodyElseIsWaitedFor() {
+    void withoutAMajorityTheRoundEndsAsDisputed() {
         ComparisonRound round = among("a", "b", "c");
-        says(round, "a", "1");
-        says(round, "b", "2");
+        report(round, "a", "1");
+        report(round, "b", "2");
         assertTrue(round.isDisputed());
         assertFalse(round.isComplete());
-        assertEquals(Map.of(), told(round, false));
+        assertEquals(Map.of(), verdictsByNode(round, false));
 
-        assertEquals(Map.of("a", Verdict.DISPUTED, "b", Verdict.DISPUTED), told(round, true));
-        says(round, "c", "2");
+        assertEquals(Map.of("a", Verdict.DISPUTED, "b", Verdict.DISPUTED), verdictsByNode(round, true));
+        report(round, "c", "2");
 
         assertEquals(
                 Map.of("a", Verdict.DIFFERS, "b", Verdict.ALIKE, "c", Verdict.ALIKE),
-                told(round, true),
-                "one who comes late decides it");
+                verdictsByNode(round, true),
+                "a late report creates a majority");
     }
 
     @Test
-    void twoOfFiveAreNoMajorityThoughTheyAreTheMostOfThoseThatAnswer() {
+    void aMajorityOfTheRespondersIsNotEnough() {
         ComparisonRound round = among("a", "b", "c", "d", "e");
-        says(round, "a", "1");
-        says(round, "b", "1");
-        says(round, "c", "2");
+        report(round, "a", "1");
+        report(round, "b", "1");
+        report(round, "c", "2");
 
         assertEquals(
                 List.of(Verdict.DISPUTED),
-                told(round, true).values().stream().distinct().toList());
+                verdictsByNode(round, true).values().stream().distinct().toList());
     }
 
     @Test
-    void silenceIsNoState() {
+    void aMissingReportIsNoDispute() {
         ComparisonRound round = among("a", "b", "c");
-        says(round, "a", "1");
+        report(round, "a", "1");
 
         assertFalse(round.isDisputed());
-        assertEquals(Map.of(), told(round, true));
+        assertEquals(Map.of(), verdictsByNode(round, true));
     }
 
     @Test
-    void statesOfOtherClassesAreNotCompared() {
+    void statesWithDifferentSchemasAreNotCompared() {
         ComparisonRound round = among("a", "b", "c");
-        says(round, "a", "1", "v1");
-        says(round, "b", "1", "v1");
-        says(round, "c", "2", "v2");
+        report(round, "a", "1", "v1");
+        report(round, "b", "1", "v1");
+        report(round, "c", "2", "v2");
 
-        assertEquals(Map.of("a", Verdict.ALIKE, "b", Verdict.ALIKE), told(round, true));
+        assertEquals(Map.of("a", Verdict.ALIKE, "b", Verdict.ALIKE), verdictsByNode(round, true));
     }
 
     @Test
     void twoVersionsWithoutAMajorityAreNoDispute() {
         ComparisonRound round = among("a", "b", "c");
-        says(round, "a", "1", "v1");
-        says(round, "c", "2", "v2");
+        report(round, "a", "1", "v1");
+        report(round, "c", "2", "v2");
 
         assertFalse(round.isDisputed());
-        assertEquals(Map.of(), told(round, true));
+        assertEquals(Map.of(), verdictsByNode(round, true));
     }
 }

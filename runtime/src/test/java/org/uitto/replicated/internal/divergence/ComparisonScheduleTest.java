@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** How often states are compared, and what it may cost. */
+/** Tests how often states are compared, and the CPU budget for it. */
 class ComparisonScheduleTest {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
@@ -29,7 +29,7 @@ class ComparisonScheduleTest {
     }
 
     @Test
-    void isDueSoonAfterABurstAndInTheMidstOfOneThatDoesNotEnd() {
+    void isDueAfterABurstAndDuringContinuousWrites() {
         schedule.onChange(SECOND);
         assertEquals(500 * MILLI, schedule.nanosUntilDue(SECOND));
 
@@ -43,7 +43,7 @@ class ComparisonScheduleTest {
     }
 
     @Test
-    void aStateThatTakesLongIsComparedSeldom() {
+    void anExpensiveStateIsComparedLessOften() {
         schedule.onChange(SECOND);
         schedule.onStarted(2 * SECOND);
         schedule.recordCost(2 * SECOND, 4 * SECOND);
@@ -54,7 +54,7 @@ class ComparisonScheduleTest {
     }
 
     @Test
-    void aNodeSpendsNoMoreThanASmallPartOfAProcessorOnAllItsGroups() {
+    void limitsTheCpuTimeAcrossAllGroups() {
         AtomicLong now = new AtomicLong();
         ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), now::get);
         long spentNanos = 0;
@@ -71,7 +71,7 @@ class ComparisonScheduleTest {
     }
 
     @Test
-    void groupsThatWantToCompareAtOnceTakeTurns() {
+    void staggersSimultaneousComparisons() {
         ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), () -> 0);
         List<Duration> turns = Stream.generate(budget::reserve)
                 .limit(1_000)

@@ -40,12 +40,12 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Entries;
 import org.uitto.role.internal.RaftInput.GetEntries;
 
-/** Where events come from, beside a log that was cut. */
+/** Tests where the feed reads events from when the log has been compacted. */
 class EventFeedTest {
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(LogStore.JOURNAL_SETTING
                     + " = pekko.persistence.journal.inmem\n" + "pekko.actor.testkit.typed.single-expect-default = 60 s")
             .withFallback(ConfigFactory.load()));
-    private static final int AT_ONCE = 4;
+    private static final int MAX_ENTRIES = 4;
 
     private final ValueCodec codec = new ValueCodec(KIT.system());
     private volatile long baseIndex;
@@ -55,7 +55,7 @@ class EventFeedTest {
         KIT.shutdownTestKit();
     }
 
-    /** Entries whose events are their indexes; each tenth is none of an event. */
+    /** Returns entries whose events are their own indexes. Every tenth entry is a no-op. */
     private List<EntryBatch> entries(long first, long last) {
         if (first > last) {
             return List.of();
@@ -67,9 +67,9 @@ class EventFeedTest {
                 continue;
             }
             Output output = new Output(64, -1);
-            BatchHeader sending = new BatchHeader(1, 1, 1, index, index, false);
+            BatchHeader header = new BatchHeader(1, 1, 1, index, index, false);
             CommandEntry.of(
-                            new CommandOrigin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false),
+                            new CommandOrigin(KIT.system().ignoreRef(), header, index, Optional.empty(), false),
                             index,
                             Optional.empty(),
                             false)
@@ -84,18 +84,21 @@ class EventFeedTest {
         return List.of(new EntryBatch(new LogPosition(1, first), payloads.build()));
     }
 
-    /** Stands for Raft: its log has what is behind {@link #baseIndex}. */
+    /** A stub of Raft, whose log holds the entries after {@link #baseIndex}. */
     private ActorRef<RaftInput> raft() {
         return KIT.spawn(Behaviors.receiveMessage(message -> {
             GetEntries wanted = (GetEntries) message;
             long first = Math.max(baseIndex + 1, wanted.firstIndex());
-            long last = Math.min(wanted.lastIndex(), first + AT_ONCE - 1);
+            long last = Math.min(wanted.lastIndex(), first + MAX_ENTRIES - 1);
             wanted.replyTo().tell(new Entries(first, entries(first, last)));
             return Behaviors.same();
         }));
     }
 
-    /** Other nodes, which have all from {@code oldest} on. Their pages begin where it suits them. */
+    /**
+     * A stub of other nodes that have all events from {@code oldest} on. Their pages may start before the requested
+     * index.
+     */
     private EventPages others(long oldest) {
         return new EventPages() {
             @Override
@@ -111,14 +114,14 @@ class EventFeedTest {
 
             @Override
             public CompletionStage<Long> committedIndex() {
-                throw new AssertionError("Nobody asks.");
+                throw new AssertionError("Not used.");
             }
         };
     }
 
     private ActorRef<EventFeed.Input> feed(String id, EventPages others) {
-        EventRetention keeping = new EventRetention(true, Optional.empty(), id, Optional.of(others));
-        return KIT.spawn(EventFeed.create(new FeedSetup(raft(), keeping, () -> 0)));
+        EventRetention retention = new EventRetention(true, Optional.empty(), id, Optional.of(others));
+        return KIT.spawn(EventFeed.create(new FeedSetup(raft(), retention, () -> 0)));
     }
 
     private static List<Object> read(ActorRef<EventFeed.Input> feed, long first, long last) {
@@ -141,17 +144,17 @@ class EventFeedTest {
         return events;
     }
 
-    private static void awaitKept(ActorRef<EventFeed.Input> feed, long index) throws Exception {
+    private static void awaitRetained(ActorRef<EventFeed.Input> feed, long index) throws Exception {
         CompletableFuture<Void> kept = new CompletableFuture<>();
         feed.tell(new AwaitRetained(index, kept));
         kept.get(1, TimeUnit.MINUTES);
     }
 
     @Test
-    void theLogIsCutOnceItsEventsAreKept() throws Exception {
+    void allowsCompactionOnceTheEventsAreRetained() throws Exception {
         ActorRef<EventFeed.Input> feed = feed("kept", others(1000));
         feed.tell(new Applied(1, 2, 40, Map.of()));
-        awaitKept(feed, 40);
+        awaitRetained(feed, 40);
         baseIndex = 40;
         feed.tell(new Applied(1, 2, 55, Map.of()));
 
@@ -161,13 +164,13 @@ class EventFeedTest {
         KIT.stop(feed);
         ActorRef<EventFeed.Input> again = feed("kept", others(1000));
         again.tell(new Applied(41, 2, 60, Map.of()));
-        awaitKept(again, 60);
+        awaitRetained(again, 60);
         baseIndex = 60;
         assertEquals(events(1, 60), read(again, 1, 60));
     }
 
     @Test
-    void whatASnapshotStandsForIsReadFromTheLogIfItsClassesAreKnown() {
+    void readsSnapshottedEntriesIfTheirSchemasAreKnown() {
         baseIndex = 20;
         ActorRef<EventFeed.Input> feed =
                 KIT.spawn(EventFeed.create(new FeedSetup(raft(), EventRetention.OFF, () -> 0)));
@@ -182,11 +185,11 @@ class EventFeedTest {
     }
 
     @Test
-    void whatThisNodeHasNotSeenItGetsFromTheOthers() throws Exception {
+    void fetchesMissingEventsFromOtherNodes() throws Exception {
         baseIndex = 30;
         ActorRef<EventFeed.Input> feed = feed("filled", others(1));
         feed.tell(new Applied(31, 2, 45, Map.of()));
-        awaitKept(feed, 30); // Not held up by what the others have.
+        awaitRetained(feed, 30); // Does not wait for the events of other nodes.
         TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
         reader.awaitAssert(() -> {
             feed.tell(new ReadRequest(new GetEvents(1, reader.getRef())));
@@ -200,7 +203,7 @@ class EventFeedTest {
     }
 
     @Test
-    void whatNobodyHasIsToldByWhereTheOldestBegins() throws Exception {
+    void reportsTheOldestEventAvailableOnAnyNode() throws Exception {
         baseIndex = 30;
         ActorRef<EventFeed.Input> feed = feed("lost", others(22));
         feed.tell(new Applied(31, 2, 45, Map.of()));
@@ -211,12 +214,12 @@ class EventFeedTest {
             assertEquals(22, reader.receiveMessage().firstIndex());
             return null;
         });
-        awaitKept(feed, 45);
+        awaitRetained(feed, 45);
         assertEquals(events(22, 45), read(feed, 22, 45));
     }
 
     @Test
-    void theLogStaysUntilOthersHaveShownThatTheyHaveMore() throws Exception {
+    void delaysCompactionUntilOtherNodesReplyOrTimeOut() throws Exception {
         baseIndex = 30;
         CompletableFuture<EventPage> answer = new CompletableFuture<>();
         CompletableFuture<Long> question = new CompletableFuture<>();
@@ -229,14 +232,14 @@ class EventFeedTest {
 
             @Override
             public CompletionStage<Long> committedIndex() {
-                throw new AssertionError("Nobody asks.");
+                throw new AssertionError("Not used.");
             }
         });
         feed.tell(new Applied(31, 2, 45, Map.of()));
         assertEquals(1, question.get(1, TimeUnit.MINUTES));
         CompletableFuture<Void> kept = new CompletableFuture<>();
         feed.tell(new AwaitRetained(45, kept));
-        read(feed, 45, 45); // Answered after that.
+        read(feed, 45, 45); // Ensures that the previous message was processed.
         assertFalse(kept.isDone());
 
         answer.completeExceptionally(new TimeoutException("as asked"));
@@ -246,7 +249,7 @@ class EventFeedTest {
     }
 
     @Test
-    void goesOnFromItsOwnLogIfNobodyElseAnswers() throws Exception {
+    void continuesFromItsOwnLogIfNoOtherNodeReplies() throws Exception {
         baseIndex = 30;
         ActorRef<EventFeed.Input> feed = feed("alone", new EventPages() {
             @Override
@@ -256,7 +259,7 @@ class EventFeedTest {
 
             @Override
             public CompletionStage<Long> committedIndex() {
-                throw new AssertionError("Nobody asks.");
+                throw new AssertionError("Not used.");
             }
         });
         feed.tell(new Applied(31, 2, 45, Map.of()));
@@ -265,7 +268,7 @@ class EventFeedTest {
             feed.tell(new ReadRequest(new GetEvents(45, reader.getRef())));
             return reader.receiveMessage();
         });
-        awaitKept(feed, 45);
+        awaitRetained(feed, 45);
         baseIndex = 45;
 
         assertEquals(events(31, 45), read(feed, 31, 45));
@@ -274,7 +277,7 @@ class EventFeedTest {
     }
 
     @Test
-    void asksAgainIfNoOtherNodeRepliesAtFirst() {
+    void retriesIfNoOtherNodeRepliesAtFirst() {
         baseIndex = 30;
         AtomicBoolean isReachable = new AtomicBoolean();
         ActorRef<EventFeed.Input> feed = feed("retried", new EventPages() {

@@ -13,26 +13,28 @@ class BackoffTest {
     private static final long START = -1_000;
     private final Backoff backoff = new Backoff(Duration.ofNanos(10));
 
-    /** When it is tried, if that is as soon as it is due, up to this many nanoseconds after the start. */
-    private List<Long> triesUntil(long end) {
-        List<Long> tries = new ArrayList<>();
+    /**
+     * Makes each attempt as soon as it is due, until {@code end} nanoseconds after the start, and returns their times.
+     */
+    private List<Long> attemptsUntil(long end) {
+        List<Long> attempts = new ArrayList<>();
         for (long now = 0; now <= end; now++) {
             if (backoff.isDue(START + now)) {
                 backoff.attempted(START + now);
-                tries.add(now);
+                attempts.add(now);
             }
         }
-        return tries;
+        return attempts;
     }
 
     @Test
-    void waitsTwiceAsLongEachTimeUpToABound() {
-        assertEquals(List.of(0L, 10L, 30L, 70L, 150L, 310L, 470L), triesUntil(500));
+    void doublesTheDelayUpToAMaximum() {
+        assertEquals(List.of(0L, 10L, 30L, 70L, 150L, 310L, 470L), attemptsUntil(500));
     }
 
     @Test
-    void isDueAtOnceWhenThingsHaveChanged() {
-        triesUntil(100);
+    void isDueImmediatelyAfterAReset() {
+        attemptsUntil(100);
 
         backoff.reset();
 
@@ -43,7 +45,7 @@ class BackoffTest {
     }
 
     @Test
-    void triesThatAreLateDoNotBringTheNextOneSooner() {
+    void lateAttemptsDoNotShortenTheNextDelay() {
         backoff.attempted(START);
         backoff.attempted(START + 100);
         backoff.attempted(START + 200);
@@ -52,12 +54,12 @@ class BackoffTest {
     }
 
     @Test
-    void isPutOffOnlyAtTheBoundAndOnlyOnce() {
+    void isPostponedOnlyOnceAndOnlyAtTheMaximum() {
         backoff.attempted(START);
         backoff.postpone();
         assertEquals(10, backoff.waitNanos());
 
-        triesUntil(150);
+        attemptsUntil(150);
         backoff.postpone();
         assertFalse(backoff.isDue(START + 789));
         assertTrue(backoff.isDue(START + 790));
@@ -67,8 +69,8 @@ class BackoffTest {
     }
 
     @Test
-    void beginsAnewAfterAWhileWithoutATry() {
-        triesUntil(100);
+    void resetsAfterAnIdlePeriod() {
+        attemptsUntil(100);
 
         backoff.attempted(START + 1_000);
 

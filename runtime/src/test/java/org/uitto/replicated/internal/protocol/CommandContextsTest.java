@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
-/** A layout that changes would be misread by the nodes that are not updated yet. */
+/** Golden bytes: nodes that are not updated yet would misread a changed format. */
 class CommandContextsTest {
     private static byte[] written(CommandContexts contexts) {
         Output output = new Output(64, -1);
@@ -21,7 +21,7 @@ class CommandContextsTest {
     }
 
     @Test
-    void standBetweenTheCommandsAndTheirShapes() throws CodecException {
+    void areEncodedBetweenTheCommandsAndTheirSchemas() throws CodecException {
         CommandContexts contexts = CommandContexts.of(Map.of(0, new byte[] {7}, 300, new byte[] {8, 9}));
         assertEquals("ff02000107ac02020809", HexFormat.of().formatHex(written(contexts)));
 
@@ -31,7 +31,7 @@ class CommandContextsTest {
         assertArrayEquals(new byte[] {7}, read.at(0));
         assertArrayEquals(new byte[0], read.at(1));
         assertArrayEquals(new byte[] {8, 9}, read.at(300));
-        assertEquals(1, input.readByte(), "the shapes follow");
+        assertEquals(1, input.readByte(), "the schemas follow");
     }
 
     @Test
@@ -42,7 +42,7 @@ class CommandContextsTest {
     }
 
     @Test
-    void areRefusedIfTheyClaimMoreThanThereIs() {
+    void rejectsTruncatedOrCorruptBytes() {
         for (String damaged : new String[] {"ff", "ff01", "ff0100", "ff01000507", "ff0100ffffffff0f", "ffffffffff07"}) {
             Input input = new Input(HexFormat.of().parseHex(damaged));
             assertThrows(CodecException.class, () -> CommandContexts.read(input), damaged);

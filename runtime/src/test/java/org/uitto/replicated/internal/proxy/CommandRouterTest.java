@@ -19,14 +19,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.ReplicationException;
 
-/** What becomes of commands for which there is no way yet. */
+/** Tests commands that are buffered while they have no route yet. */
 class CommandRouterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final ActorTestKit KIT = ActorTestKit.create(
             ConfigFactory.parseString("uitto.proxy.give-up-after = 3 s").withFallback(ConfigFactory.load()));
 
-    private final ReplicationException nobody = new ReplicationException.NotLeader("Nobody is there");
+    private final ReplicationException noLeader = new ReplicationException.NotLeader("Nobody is there");
 
     private record Question(String text, ActorRef<String> replyTo) {}
 
@@ -39,32 +39,32 @@ class CommandRouterTest {
         return AskPattern.<Object, String>ask(
                         router.ref(),
                         replyTo -> new Question(text, replyTo),
-                        PATIENCE,
+                        TIMEOUT,
                         KIT.system().scheduler())
                 .toCompletableFuture();
     }
 
     @Test
-    void eachCommandHasItsOwnTimeWhateverFailsBefore() {
+    void aCommandWaitsItsFullTimeoutDespiteEarlierFailures() {
         CommandRouter router = new CommandRouter(KIT.system(), "patient", System::nanoTime, () -> {});
         long beganNanos = System.nanoTime();
         CompletableFuture<String> reply = ask(router, "first");
 
-        assertTrue(router.fail(nobody));
+        assertTrue(router.fail(noLeader));
         assertFalse(reply.isDone());
 
         CompletionException failure = assertThrows(CompletionException.class, reply::join);
         assertInstanceOf(ReplicationException.NotLeader.class, failure.getCause());
         assertTrue(System.nanoTime() - beganNanos >= Duration.ofSeconds(3).toNanos());
-        assertFalse(router.fail(nobody));
+        assertFalse(router.fail(noLeader));
     }
 
     @Test
-    void whatIsLeftAfterAFailureGoesItsWayInOrder() {
+    void deliversBufferedCommandsInOrderAfterAFailure() {
         CommandRouter router = new CommandRouter(KIT.system(), "open", System::nanoTime, () -> {});
         TestProbe<Object> actor = KIT.createTestProbe();
         router.ref().tell("one");
-        router.fail(nobody);
+        router.fail(noLeader);
         router.ref().tell("two");
 
         router.open(List.of(actor.getRef()), command -> 0);

@@ -13,7 +13,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
-/** How often a proxy without a leader asks for one. */
+/** Tests how often a proxy without a leader asks for one. */
 class LeaderFinderTest {
     private static final LeaderInfo NONE_YET = new LeaderInfo(1, Optional.empty(), List.of());
 
@@ -30,11 +30,14 @@ class LeaderFinderTest {
                     return replica.getRef();
                 }
             },
-            ProxyBench.SETTINGS,
+            ProxyHarness.SETTINGS,
             TestInbox.<ProxyInput>create().getRef());
 
-    /** The seconds in which it asks, of the first 150; the replica answers before {@code silentFrom}. */
-    private List<Integer> asks(int silentFrom) {
+    /**
+     * Returns the seconds, of the first 150, in which the finder sends a query. The replica replies until
+     * {@code silentFrom}.
+     */
+    private List<Integer> querySeconds(int silentFrom) {
         List<Integer> seconds = new ArrayList<>();
         for (int second = 0; second < 150; second++) {
             finder.searchIfDue(Duration.ofSeconds(second).toNanos());
@@ -49,27 +52,27 @@ class LeaderFinderTest {
     }
 
     @Test
-    void asksSeldomWhileAReplicaSaysThatThereIsNoneYet() {
-        assertEquals(List.of(0, 1, 3, 7, 15, 79, 143), asks(Integer.MAX_VALUE));
+    void backsOffWhileAReplicaReportsNoLeader() {
+        assertEquals(List.of(0, 1, 3, 7, 15, 79, 143), querySeconds(Integer.MAX_VALUE));
     }
 
     @Test
-    void hasMoreLeisureTheLongerItSearchesButGivesUpInTime() {
+    void idlesLongerWhileSearchingWithinTheCommandTimeout() {
         assertEquals(Duration.ofMillis(125).toNanos(), finder.idleNanos());
 
-        asks(Integer.MAX_VALUE);
+        querySeconds(Integer.MAX_VALUE);
 
-        assertEquals(Duration.ofMillis(625).toNanos(), finder.idleNanos(), "of 20 s until it gives up");
+        assertEquals(Duration.ofMillis(625).toNanos(), finder.idleNanos(), "with a command timeout of 20 s");
     }
 
     @Test
-    void asksMoreOftenAgainWhenNobodyAnswers() {
-        assertEquals(List.of(0, 1, 3, 7, 15, 79, 95, 111, 127, 143), asks(20));
+    void queriesMoreOftenWhenNoReplicaReplies() {
+        assertEquals(List.of(0, 1, 3, 7, 15, 79, 95, 111, 127, 143), querySeconds(20));
     }
 
     @Test
-    void hasNoLeisureWithALeaderAndAsksAtOnceWhenThatIsLost() {
-        asks(Integer.MAX_VALUE);
+    void queriesImmediatelyWhenTheLeaderIsLost() {
+        querySeconds(Integer.MAX_VALUE);
 
         finder.onLeaderInfo(new LeaderInfo(2, Optional.of("x"), List.of()));
         assertEquals(0, finder.idleNanos());

@@ -7,8 +7,8 @@ import static org.uitto.replicated.internal.Lineages.ORIGINAL;
 import static org.uitto.replicated.internal.Lineages.RESTORED;
 import static org.uitto.replicated.internal.Lineages.RESTORED_AGAIN;
 import static org.uitto.replicated.internal.Lineages.UNRELATED;
-import static org.uitto.replicated.internal.proxy.ProxyBench.assertReply;
-import static org.uitto.replicated.internal.proxy.ProxyBench.failure;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.assertReply;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.failure;
 
 import java.time.Duration;
 import java.util.List;
@@ -28,38 +28,38 @@ import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 
-/** A proxy among replicas of several histories of one group. */
+/** Tests a proxy among replicas of several histories of one group. */
 class ProxyHistoryTest {
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
-    private final ProxyBench bench = new ProxyBench(true);
+    private final ProxyHarness harness = new ProxyHarness(true);
 
     @AfterEach
     void close() {
-        bench.close();
+        harness.close();
     }
 
     private void leads(long term, String contact, Lineage lineage) {
-        bench.inbox.tell(new LeaderInfo(term, Optional.of(contact), List.of(), false, Optional.of(lineage)));
+        harness.inbox.tell(new LeaderInfo(term, Optional.of(contact), List.of(), false, Optional.of(lineage)));
     }
 
     private void answer(ReadBatch reads, String value, long index, Lineage lineage) {
-        bench.inbox.tell(new ReadResults(
+        harness.inbox.tell(new ReadResults(
                 List.of(new RepliedLocally(reads.firstNumber(), reads.attempt(), value)), index, lineage));
     }
 
     @Test
     void neverMovesToAnUnrelatedGroup() {
         leads(1, "x", ORIGINAL);
-        CompletableFuture<String> reply = bench.say("word");
-        bench.refuse(bench.batchAt("x"));
+        CompletableFuture<String> reply = harness.say("word");
+        harness.refuse(harness.batchAt("x"));
 
         leads(9, "y", UNRELATED);
-        bench.pass(ProxyBench.SETTINGS.giveUpAfter().plusSeconds(1));
+        harness.advance(ProxyHarness.SETTINGS.giveUpAfter().plusSeconds(1));
 
         String message = String.valueOf(failure(NotLeader.class, reply).getMessage());
         assertTrue(message.contains("at y is in history 444, which is unrelated to history 111"), message);
-        bench.assertNothingSentTo("y");
+        harness.assertNothingSentTo("y");
     }
 
     @Test
@@ -68,11 +68,11 @@ class ProxyHistoryTest {
         leads(5_000, "y", RESTORED);
         leads(6_000, "z", ORIGINAL);
         leads(7_000, "z", Lineage.UNKNOWN);
-        bench.pass(GRACE_PERIOD);
+        harness.advance(GRACE_PERIOD);
 
-        bench.tell("word");
+        harness.tell("word");
 
-        assertEquals(2_001, bench.batchAt("x").header().term());
+        assertEquals(2_001, harness.batchAt("x").header().term());
     }
 
     @Test
@@ -80,53 +80,53 @@ class ProxyHistoryTest {
         leads(1, "x", ORIGINAL);
         leads(1_001, "y", RESTORED);
         leads(1, "x", ORIGINAL);
-        bench.pass(GRACE_PERIOD);
+        harness.advance(GRACE_PERIOD);
 
-        bench.tell("word");
+        harness.tell("word");
 
-        assertEquals(1, bench.batchAt("x").header().term());
+        assertEquals(1, harness.batchAt("x").header().term());
     }
 
     @Test
     void resendsInTheSameSessionIfTheNewHistoryHasIt() {
         leads(1, "x", ORIGINAL);
-        bench.tell("word");
-        CommandBatch first = bench.batchAt("x");
+        harness.tell("word");
+        CommandBatch first = harness.batchAt("x");
 
         leads(1_001, "y", RESTORED);
-        bench.pass(GRACE_PERIOD);
+        harness.advance(GRACE_PERIOD);
 
-        CommandBatch again = bench.batchAt("y");
+        CommandBatch again = harness.batchAt("y");
         assertEquals(first.header().session(), again.header().session());
         assertTrue(again.header().isRetry());
     }
 
     @Test
     void resendsInANewSessionIfItsOwnWasCut() throws Exception {
-        bench.offer(160);
+        harness.offer(160);
         leads(9_000, "x", RESTORED);
-        CompletableFuture<String> reply = bench.say("word");
-        bench.batchAt("x");
+        CompletableFuture<String> reply = harness.say("word");
+        harness.batchAt("x");
 
-        bench.offer(170);
+        harness.offer(170);
         leads(2_001, "y", RESTORED_AGAIN);
-        bench.pass(GRACE_PERIOD);
+        harness.advance(GRACE_PERIOD);
 
-        CommandBatch again = bench.batchAt("y");
+        CommandBatch again = harness.batchAt("y");
         assertEquals(170, again.header().session());
-        bench.answer(bench.replied(ProxyBench.first(again), "said"));
+        harness.answer(harness.replied(ProxyHarness.first(again), "said"));
         assertReply("said", reply);
     }
 
     @Test
-    void takesNoReadFromAnotherHistory() throws Exception {
+    void acceptsNoReadFromAnotherHistory() throws Exception {
         leads(1, "x", ORIGINAL);
-        CompletableFuture<String> reply = bench.read(Consistency.local());
+        CompletableFuture<String> reply = harness.read(Consistency.local());
 
-        answer(bench.readsAt("x"), "foreign", 500, UNRELATED);
-        bench.pass(Duration.ofSeconds(3));
+        answer(harness.readsAt("x"), "foreign", 500, UNRELATED);
+        harness.advance(Duration.ofSeconds(3));
         assertFalse(reply.isDone());
-        answer(bench.readsAt("y"), "own", 7, ORIGINAL);
+        answer(harness.readsAt("y"), "own", 7, ORIGINAL);
 
         assertReply("own", reply);
     }
@@ -134,24 +134,24 @@ class ProxyHistoryTest {
     @Test
     void asksForANewReadIndexInTheNewHistory() {
         leads(1, "x", ORIGINAL);
-        bench.tellRead(Consistency.linearizable());
-        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("x").ticket(), 90_000));
-        assertEquals(90_000, bench.readsAt("x").minIndex());
+        harness.tellRead(Consistency.linearizable());
+        harness.inbox.tell(new ReadIndexReply(harness.indexAskedAt("x").ticket(), 90_000));
+        assertEquals(90_000, harness.readsAt("x").minIndex());
 
         leads(1_001, "y", RESTORED);
-        bench.pass(GRACE_PERIOD);
-        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("y").ticket(), 160));
+        harness.advance(GRACE_PERIOD);
+        harness.inbox.tell(new ReadIndexReply(harness.indexAskedAt("y").ticket(), 160));
 
-        assertEquals(160, bench.readsAt("x").minIndex());
+        assertEquals(160, harness.readsAt("x").minIndex());
     }
 
     @Test
     void rejectsATokenThatARestoreHasCut() {
-        CompletableFuture<String> reply = bench.read(Consistency.after(ReadToken.parse("120/0111")));
+        CompletableFuture<String> reply = harness.read(Consistency.after(ReadToken.parse("120/0111")));
 
-        answer(bench.readsAt("x"), "without the write", 160, RESTORED);
+        answer(harness.readsAt("x"), "without the write", 160, RESTORED);
         leads(1_001, "x", RESTORED);
-        bench.pass(Duration.ofSeconds(3));
+        harness.advance(Duration.ofSeconds(3));
 
         String message = String.valueOf(failure(Rejected.class, reply).getMessage());
         assertTrue(message.contains("cut after index 100"), message);
@@ -161,9 +161,9 @@ class ProxyHistoryTest {
     void acceptsATokenFromBeforeTheCutAndOneWithoutAHistory() throws Exception {
         leads(1_001, "x", RESTORED);
         for (String token : List.of("100/0111", "120")) {
-            CompletableFuture<String> reply = bench.read(Consistency.after(ReadToken.parse(token)));
+            CompletableFuture<String> reply = harness.read(Consistency.after(ReadToken.parse(token)));
 
-            answer(bench.readsAt("x"), token, 160, RESTORED);
+            answer(harness.readsAt("x"), token, 160, RESTORED);
 
             assertReply(token, reply);
         }

@@ -27,10 +27,10 @@ import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.replica.Words;
 
 class ProxyMailboxTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void refusesAtOnceWhatThereIsNoRoomFor() throws Exception {
+    void refusesCommandsImmediatelyWhenFull() throws Exception {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("uitto.proxy.max-waiting-commands = 3")
                 .withFallback(ConfigFactory.load()));
         CountDownLatch busy = new CountDownLatch(1);
@@ -41,21 +41,21 @@ class ProxyMailboxTest {
             ActorRef<Object> proxy = kit.spawn(
                     Behaviors.receiveMessage(message -> {
                         busy.countDown();
-                        assertTrue(release.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                        assertTrue(release.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
                         if (message instanceof Words.Say say) {
                             say.replyTo().tell(say.word());
                         } else if (message instanceof Read read) {
                             ((Words.Recall) read.command()).replyTo().tell("all");
                         } else {
                             others.getRef().tell(message);
-                            assertTrue(secondRelease.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                            assertTrue(secondRelease.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
                         }
                         return Behaviors.same();
                     }),
                     "proxy",
                     MailboxSelector.fromConfig(ProxyMailbox.CONFIG));
             CompletableFuture<String> handled = say(kit, proxy, "handled");
-            assertTrue(busy.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            assertTrue(busy.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
             List<CompletableFuture<String>> waiting = Stream.of("one", "two", "three")
                     .map(word -> say(kit, proxy, word))
                     .toList();
@@ -64,7 +64,7 @@ class ProxyMailboxTest {
             overloaded(AskPattern.<Object, String>ask(
                             proxy,
                             replyTo -> new Read(Consistency.local(), new Words.Recall(replyTo)),
-                            PATIENCE,
+                            TIMEOUT,
                             kit.scheduler())
                     .toCompletableFuture());
             proxy.tell(new SessionOpened(1));
@@ -75,13 +75,14 @@ class ProxyMailboxTest {
             waiting.forEach(asked -> assertFalse(asked.isDone()));
 
             release.countDown();
-            assertEquals(new SessionOpened(1), others.receiveMessage(PATIENCE), "before what came before it");
+            assertEquals(
+                    new SessionOpened(1), others.receiveMessage(TIMEOUT), "protocol messages overtake queued commands");
             waiting.forEach(asked -> assertFalse(asked.isDone()));
             secondRelease.countDown();
-            assertEquals("handled", handled.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
-            assertEquals("three", waiting.get(2).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
-            assertEquals("nobody awaits this", others.receiveMessage(PATIENCE));
-            assertEquals("again", say(kit, proxy, "again").get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            assertEquals("handled", handled.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            assertEquals("three", waiting.get(2).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            assertEquals("nobody awaits this", others.receiveMessage(TIMEOUT));
+            assertEquals("again", say(kit, proxy, "again").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } finally {
             release.countDown();
             secondRelease.countDown();
@@ -90,13 +91,13 @@ class ProxyMailboxTest {
     }
 
     private static CompletableFuture<String> say(ActorTestKit kit, ActorRef<Object> proxy, String word) {
-        return AskPattern.<Object, String>ask(proxy, replyTo -> new Words.Say(word, replyTo), PATIENCE, kit.scheduler())
+        return AskPattern.<Object, String>ask(proxy, replyTo -> new Words.Say(word, replyTo), TIMEOUT, kit.scheduler())
                 .toCompletableFuture();
     }
 
     private static Overloaded overloaded(CompletableFuture<String> asked) {
         ExecutionException failure =
-                assertThrows(ExecutionException.class, () -> asked.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                assertThrows(ExecutionException.class, () -> asked.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         return assertInstanceOf(Overloaded.class, failure.getCause());
     }
 }

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.replicated.internal.proxy.ProxyBench.PATIENCE;
-import static org.uitto.replicated.internal.proxy.ProxyBench.assertReply;
-import static org.uitto.replicated.internal.proxy.ProxyBench.failed;
-import static org.uitto.replicated.internal.proxy.ProxyBench.failure;
-import static org.uitto.replicated.internal.proxy.ProxyBench.first;
-import static org.uitto.replicated.internal.proxy.ProxyBench.words;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.TIMEOUT;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.assertReply;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.failed;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.failure;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.first;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.words;
 
 import com.esotericsoftware.kryo.io.Input;
 import java.time.Duration;
@@ -44,100 +44,101 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.StreamResults;
 import org.uitto.replicated.internal.replica.Words;
 
-/** How a proxy finds the leader, what it sends to whom, and what its users learn. */
+/** Tests how a proxy finds the leader, batches and retries commands, and reports outcomes to callers. */
 class ProxyTest {
-    private ProxyBench bench;
+    private ProxyHarness harness;
 
     @BeforeEach
     void start() {
-        bench = new ProxyBench(true);
+        harness = new ProxyHarness(true);
     }
 
     @AfterEach
     void stop() {
-        bench.close();
+        harness.close();
     }
 
     @Test
-    void asksAllForTheLeaderAndSendsWhatWaits() throws Exception {
-        CompletableFuture<String> reply = bench.say("one");
-        bench.assertAsked("x");
-        bench.assertAsked("y");
-        bench.assertAsked("z");
+    void findsTheLeaderAndSendsQueuedCommands() throws Exception {
+        CompletableFuture<String> reply = harness.say("one");
+        harness.assertAsked("x");
+        harness.assertAsked("y");
+        harness.assertAsked("z");
 
-        bench.leads(1, "y");
-        CommandBatch batch = bench.batchAt("y");
+        harness.announceLeader(1, "y");
+        CommandBatch batch = harness.batchAt("y");
         assertEquals(List.of("one"), words(batch));
-        bench.answer(bench.replied(first(batch), "done"));
+        harness.answer(harness.replied(first(batch), "done"));
 
         assertReply("done", reply);
     }
 
     @Test
-    void asksAgainWhileNobodyKnows() {
-        bench.tell("one");
-        bench.assertAsked("x");
-        bench.inbox.tell(new LeaderInfo(3, Optional.empty(), List.of()));
+    void repeatsTheLeaderQueryWhileNoneIsKnown() {
+        harness.tell("one");
+        harness.assertAsked("x");
+        harness.inbox.tell(new LeaderInfo(3, Optional.empty(), List.of()));
 
-        bench.pass(ProxyBench.SETTINGS.searchInterval());
-        bench.assertAsked("x");
-        bench.pass(ProxyBench.SETTINGS.searchInterval().multipliedBy(2));
-        bench.assertAsked("x");
+        harness.advance(ProxyHarness.SETTINGS.searchInterval());
+        harness.assertAsked("x");
+        harness.advance(ProxyHarness.SETTINGS.searchInterval().multipliedBy(2));
+        harness.assertAsked("x");
     }
 
     @Test
-    void aLeaderThatIsOnlySlowIsAskedForLessAndLessOften() {
-        bench.leads(1, "x");
-        bench.tell("one");
-        bench.batchAt("x");
+    void backsOffLeaderQueriesForASlowLeader() {
+        harness.announceLeader(1, "x");
+        harness.tell("one");
+        harness.batchAt("x");
 
-        bench.pass(Duration.ofSeconds(8)); // Suspected after 2, asked for after 2, 3, 5, and next after 9.
+        harness.advance(Duration.ofSeconds(
+                8)); // The leader is suspected after 2 s. Queries follow after 2, 3 and 5 s, and the next after 9 s.
 
-        assertEquals(3, bench.questionsAt("y"));
+        assertEquals(3, harness.leaderQueriesAt("y"));
     }
 
     @Test
-    void asksForTheMembersWhenItIsToldToThoughItHasNothingToSend() {
-        bench.inbox.tell(ProxyInput.RefreshMembers.INSTANCE);
+    void refreshesTheMemberListOnRequestWhileIdle() {
+        harness.inbox.tell(ProxyInput.RefreshMembers.INSTANCE);
 
-        bench.assertAsked("x");
-        bench.assertAsked("y");
-        bench.assertAsked("z");
+        harness.assertAsked("x");
+        harness.assertAsked("y");
+        harness.assertAsked("z");
     }
 
     @Test
-    void asksTheMembersThatItHasHeardOfToo() {
-        bench.inbox.tell(new LeaderInfo(1, Optional.empty(), List.of("y", "w")));
+    void alsoQueriesLearnedMembers() {
+        harness.inbox.tell(new LeaderInfo(1, Optional.empty(), List.of("y", "w")));
 
-        bench.tell("one");
+        harness.tell("one");
 
-        bench.assertAsked("x");
-        bench.assertAsked("y");
-        bench.assertAsked("z");
-        bench.assertAsked("w");
+        harness.assertAsked("x");
+        harness.assertAsked("y");
+        harness.assertAsked("z");
+        harness.assertAsked("w");
     }
 
     @Test
-    void whatComesWhileMessagesAreUnderWayGathers() {
-        bench.leads(1, "x");
+    void batchesCommandsWhileMessagesAreInFlight() {
+        harness.announceLeader(1, "x");
         List<String> expected = new ArrayList<>();
         for (int i = 1; i <= 9; i++) {
-            bench.tell("w" + i);
+            harness.tell("w" + i);
             expected.add("w" + i);
         }
-        CommandBatch first = bench.batchAt("x");
-        CommandBatch second = bench.batchAt("x");
+        CommandBatch first = harness.batchAt("x");
+        CommandBatch second = harness.batchAt("x");
         List<String> sent = new ArrayList<>(words(first));
         sent.addAll(words(second));
-        bench.assertNothingSentTo("x");
+        harness.assertNothingSentTo("x");
 
         while (sent.size() < 9) {
             for (int i = 0; i < words(first).size(); i++) {
-                bench.answer(new Done(first(first) + i, CommandResult.ANY_ATTEMPT));
+                harness.answer(new Done(first(first) + i, CommandResult.ANY_ATTEMPT));
             }
             first = second;
-            second = bench.batchAt("x");
-            assertTrue(words(second).size() <= ProxyBench.SETTINGS.maxBatchCommands());
+            second = harness.batchAt("x");
+            assertTrue(words(second).size() <= ProxyHarness.SETTINGS.maxBatchCommands());
             sent.addAll(words(second));
         }
 
@@ -145,181 +146,182 @@ class ProxyTest {
     }
 
     @Test
-    @DisplayName("F14 C21 what a lost leader has not answered goes to the next under its number, and gets one reply")
-    void whatALostLeaderHasNotAnsweredGoesToTheNext() throws Exception {
-        TestProbe<String> target = bench.kit.createTestProbe();
-        bench.leads(1, "x");
-        bench.proxy.tell(new Words.Say("one", target.getRef()));
-        CommandBatch lost = bench.batchAt("x");
+    @DisplayName("F14 C21 an unanswered command is resent to the next leader with the same number, and gets one reply")
+    void resendsUnansweredCommandsToTheNextLeader() throws Exception {
+        TestProbe<String> target = harness.kit.createTestProbe();
+        harness.announceLeader(1, "x");
+        harness.proxy.tell(new Words.Say("one", target.getRef()));
+        CommandBatch lost = harness.batchAt("x");
         assertEquals(new BatchHeader(70, 1, 1, 1, 1, false, true), lost.header());
 
-        bench.leads(2, "y");
-        CommandBatch again = bench.batchAt("y");
+        harness.announceLeader(2, "y");
+        CommandBatch again = harness.batchAt("y");
         assertEquals(List.of("one"), words(again));
         assertEquals(new BatchHeader(70, 2, 2, 1, 1, true, true), again.header());
-        bench.answer(bench.replied(first(lost), "by the first, late"));
-        bench.answer(bench.replied(first(again), "by the second"));
+        harness.answer(harness.replied(first(lost), "by the first, late"));
+        harness.answer(harness.replied(first(again), "by the second"));
 
-        assertEquals("by the first, late", target.receiveMessage(PATIENCE));
+        assertEquals("by the first, late", target.receiveMessage(TIMEOUT));
         target.expectNoMessage(Duration.ofMillis(20));
     }
 
     @Test
-    void whatALeaderKnewOnlyWhileItLedIsNoAnswerOnceTheNextIsAsked() throws Exception {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        CommandBatch lost = bench.batchAt("x");
+    void ignoresReadOnlyResultsOfAnEarlierAttempt() throws Exception {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        CommandBatch lost = harness.batchAt("x");
 
-        bench.leads(2, "y");
-        CommandBatch again = bench.batchAt("y");
-        bench.answer(failed(lost, Failure.REJECTED, "by the first, late"));
-        bench.answer(bench.read(lost, "by the first, late"));
-        bench.answer(bench.read(again, "by the second"));
+        harness.announceLeader(2, "y");
+        CommandBatch again = harness.batchAt("y");
+        harness.answer(failed(lost, Failure.REJECTED, "by the first, late"));
+        harness.answer(harness.read(lost, "by the first, late"));
+        harness.answer(harness.read(again, "by the second"));
 
         assertReply("by the second", reply);
     }
 
     @Test
-    void whatWasHandledByALeaderThatIsLostIsAskedOfTheNext() throws Exception {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        CommandBatch lost = bench.batchAt("x");
+    void retriesAtTheNextLeaderAfterLeadershipLost() throws Exception {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        CommandBatch lost = harness.batchAt("x");
 
-        bench.answer(failed(lost, Failure.LEADERSHIP_LOST, "gone"));
-        bench.leads(2, "y");
-        CommandBatch again = bench.batchAt("y");
+        harness.answer(failed(lost, Failure.LEADERSHIP_LOST, "gone"));
+        harness.announceLeader(2, "y");
+        CommandBatch again = harness.batchAt("y");
 
         assertTrue(again.header().isRetry());
-        bench.answer(failed(again, Failure.OVERLOADED, "too much")); // Says nothing of the first leader.
-        CommandBatch third = bench.batchAt("y");
+        harness.answer(
+                failed(again, Failure.OVERLOADED, "too much")); // Does not reveal whether the first leader handled it.
+        CommandBatch third = harness.batchAt("y");
         assertTrue(third.header().isRetry());
-        bench.answer(bench.replied(first(third), "done"));
+        harness.answer(harness.replied(first(third), "done"));
         assertReply("done", reply);
     }
 
     @Test
-    void whatIsNotAnsweredIsSentAgainToTheSameLeader() throws Exception {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        bench.batchAt("x");
+    void resendsToTheSameLeaderWithBackoff() throws Exception {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        harness.batchAt("x");
 
-        bench.pass(Duration.ofSeconds(3));
-        bench.assertNothingSentTo("x");
-        bench.pass(Duration.ofSeconds(2));
-        CommandBatch again = bench.batchAt("x");
+        harness.advance(Duration.ofSeconds(3));
+        harness.assertNothingSentTo("x");
+        harness.advance(Duration.ofSeconds(2));
+        CommandBatch again = harness.batchAt("x");
         assertTrue(again.header().isRetry());
-        bench.pass(Duration.ofSeconds(6));
-        bench.assertNothingSentTo("x");
-        bench.pass(Duration.ofSeconds(3));
-        CommandBatch third = bench.batchAt("x");
+        harness.advance(Duration.ofSeconds(6));
+        harness.assertNothingSentTo("x");
+        harness.advance(Duration.ofSeconds(3));
+        CommandBatch third = harness.batchAt("x");
 
-        bench.answer(bench.replied(first(third), "done"));
+        harness.answer(harness.replied(first(third), "done"));
         assertReply("done", reply);
     }
 
     @Test
-    void tellsUpToWhereEverythingIsAnswered() throws Exception {
-        bench.leads(1, "x");
-        CompletableFuture<String> one = bench.say("one");
-        CommandBatch first = bench.batchAt("x");
-        bench.tell("two");
-        assertEquals(1, bench.batchAt("x").header().firstUnanswered());
+    void sendsTheFirstUnansweredNumber() throws Exception {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> one = harness.say("one");
+        CommandBatch first = harness.batchAt("x");
+        harness.tell("two");
+        assertEquals(1, harness.batchAt("x").header().firstUnanswered());
 
-        bench.answer(bench.replied(first(first), "done"));
+        harness.answer(harness.replied(first(first), "done"));
         assertReply("done", one);
-        bench.tell("three");
+        harness.tell("three");
 
-        assertEquals(2, bench.batchAt("x").header().firstUnanswered());
+        assertEquals(2, harness.batchAt("x").header().firstUnanswered());
     }
 
     @Test
-    void aForgottenSessionIsReplacedAndWhatWasNotHandledGoesInTheNext() throws Exception {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        CommandBatch refused = bench.batchAt("x");
+    void replacesAnExpiredSessionAndResendsUnhandledCommands() throws Exception {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        CommandBatch refused = harness.batchAt("x");
 
-        bench.offer(99);
-        bench.inbox.tell(new SessionUnknown(refused.header().attempt()));
-        CommandBatch again = bench.batchAt("x");
+        harness.offer(99);
+        harness.inbox.tell(new SessionUnknown(refused.header().attempt()));
+        CommandBatch again = harness.batchAt("x");
 
         assertEquals(new BatchHeader(99, 1, 2, 1, 1, false, true), again.header());
-        bench.answer(bench.replied(first(again), "done"));
+        harness.answer(harness.replied(first(again), "done"));
         assertReply("done", reply);
     }
 
     @Test
-    @DisplayName("F14 what may have been handled in a session that is forgotten is not sent in another")
-    void whatMayHaveBeenHandledIsNotSentInAnotherSession() {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        bench.batchAt("x");
-        bench.leads(2, "y");
-        CommandBatch again = bench.batchAt("y");
+    @DisplayName("F14 a command that may have been handled in an expired session is not resent in another")
+    void doesNotResendAPossiblyHandledCommandInANewSession() {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        harness.batchAt("x");
+        harness.announceLeader(2, "y");
+        CommandBatch again = harness.batchAt("y");
 
-        bench.offer(99);
-        bench.inbox.tell(new SessionUnknown(again.header().attempt()));
+        harness.offer(99);
+        harness.inbox.tell(new SessionUnknown(again.header().attempt()));
 
         UnknownOutcome unknown = failure(UnknownOutcome.class, reply);
         assertFalse(unknown.isWithoutEffect());
-        bench.tell("two");
-        CommandBatch next = bench.batchAt("y");
+        harness.tell("two");
+        CommandBatch next = harness.batchAt("y");
         assertEquals(List.of("two"), words(next));
         assertEquals(99, next.header().session());
     }
 
     @Test
-    void aLaterTermWithoutAKnownLeaderDecidesNothingYet() throws Exception {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        CommandBatch batch = bench.batchAt("x");
+    void acceptsALateReplyWhileTheNewLeaderIsUnknown() throws Exception {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        CommandBatch batch = harness.batchAt("x");
 
-        bench.inbox.tell(new LeaderInfo(2, Optional.empty(), List.of()));
-        bench.answer(bench.replied(first(batch), "still there"));
+        harness.inbox.tell(new LeaderInfo(2, Optional.empty(), List.of()));
+        harness.answer(harness.replied(first(batch), "still there"));
 
         assertReply("still there", reply);
     }
 
     @Test
-    void whatALeaderRefusesIsSentToTheNextInItsOrder() throws Exception {
-        bench.leads(1, "x");
-        CompletableFuture<String> one = bench.say("one");
-        CommandBatch refused = bench.batchAt("x");
-        bench.tell("two");
-        CommandBatch second = bench.batchAt("x");
-        bench.tell("three");
+    void resendsRefusedCommandsToTheNextLeaderInOrder() throws Exception {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> one = harness.say("one");
+        CommandBatch refused = harness.batchAt("x");
+        harness.tell("two");
+        CommandBatch second = harness.batchAt("x");
+        harness.tell("three");
 
-        bench.refuse(refused);
-        bench.leads(2, "y");
-        bench.pass(ProxyBench.SETTINGS.suspectAfter());
+        harness.refuse(refused);
+        harness.announceLeader(2, "y");
+        harness.advance(ProxyHarness.SETTINGS.suspectAfter());
         assertEquals(List.of("two"), words(second));
-        CommandBatch again = bench.batchAt("y");
+        CommandBatch again = harness.batchAt("y");
 
         assertEquals(List.of("one", "two"), words(again));
-        assertEquals(List.of("three"), words(bench.batchAt("y")));
-        bench.answer(bench.replied(first(again), "done"));
+        assertEquals(List.of("three"), words(harness.batchAt("y")));
+        harness.answer(harness.replied(first(again), "done"));
         assertReply("done", one);
     }
 
     @Test
-    void oldNewsAboutTheLeaderAreIgnored() {
-        bench.leads(5, "y");
-        bench.leads(4, "x");
-        bench.inbox.tell(new LeaderInfo(4, Optional.empty(), List.of()));
+    void ignoresStaleLeaderInfo() {
+        harness.announceLeader(5, "y");
+        harness.announceLeader(4, "x");
+        harness.inbox.tell(new LeaderInfo(4, Optional.empty(), List.of()));
 
-        bench.tell("one");
+        harness.tell("one");
 
-        assertEquals(List.of("one"), words(bench.batchAt("y")));
+        assertEquals(List.of("one"), words(harness.batchAt("y")));
     }
 
     @Test
-    @DisplayName("K10 more commands than may wait are refused as overload")
-    void moreCommandsThanMayWaitAreRefused() {
+    @DisplayName("K10 commands beyond the queue limit are refused as overload")
+    void refusesCommandsBeyondTheQueueLimit() {
         List<CompletableFuture<String>> waiting = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            waiting.add(bench.say("w" + i));
+            waiting.add(harness.say("w" + i));
         }
 
-        Overloaded overloaded = failure(Overloaded.class, bench.say("too many"));
+        Overloaded overloaded = failure(Overloaded.class, harness.say("too many"));
 
         assertTrue(overloaded.isWithoutEffect());
         assertEquals(
@@ -329,126 +331,125 @@ class ProxyTest {
     }
 
     @Test
-    void givesUpOnCommandsThatNoLeaderTook() {
-        CompletableFuture<String> reply = bench.say("one");
-        bench.assertAsked("x");
+    void timesOutCommandsThatNoLeaderAccepted() {
+        CompletableFuture<String> reply = harness.say("one");
+        harness.assertAsked("x");
 
-        bench.pass(Duration.ofSeconds(19));
+        harness.advance(Duration.ofSeconds(19));
         assertFalse(reply.isDone());
-        bench.pass(Duration.ofSeconds(2));
+        harness.advance(Duration.ofSeconds(2));
 
         NotLeader notLeader = failure(NotLeader.class, reply);
         assertTrue(notLeader.isWithoutEffect());
-        bench.leads(1, "x");
-        bench.assertNothingSentTo("x");
+        harness.announceLeader(1, "x");
+        harness.assertNothingSentTo("x");
     }
 
     @Test
-    void whatTookEffectWhileItsLargeReplyIsForgottenHasAnUnknownOutcome() {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        CommandBatch sent = bench.batchAt("x");
+    void anEvictedLargeReplyMeansAnUnknownOutcome() {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        CommandBatch sent = harness.batchAt("x");
 
-        bench.answer(new Replied(first(sent), CommandResult.ANY_ATTEMPT, ByteString.fromArray(new byte[] {0})));
+        harness.answer(new Replied(first(sent), CommandResult.ANY_ATTEMPT, ByteString.fromArray(new byte[] {0})));
 
         assertTrue(failure(UnknownOutcome.class, reply).toString().contains("keeps only the most recent"));
     }
 
     @Test
-    @DisplayName("C21 what was sent and not answered in time has an unknown outcome")
-    void whatWasSentAndNotAnsweredHasAnUnknownOutcome() {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.say("one");
-        bench.batchAt("x");
+    @DisplayName("C21 a command that times out after it was sent has an unknown outcome")
+    void aSentCommandThatTimesOutHasAnUnknownOutcome() {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        harness.batchAt("x");
 
-        bench.pass(Duration.ofSeconds(19));
+        harness.advance(Duration.ofSeconds(19));
         assertFalse(reply.isDone());
-        bench.pass(Duration.ofSeconds(2));
+        harness.advance(Duration.ofSeconds(2));
 
         failure(UnknownOutcome.class, reply);
     }
 
     @Test
-    void suspectsALeaderThatIsSilentAndAsksTheOthers() {
-        bench.leads(1, "x");
-        bench.tell("one");
-        bench.batchAt("x");
+    void suspectsAnUnresponsiveLeaderAndQueriesTheOthers() {
+        harness.announceLeader(1, "x");
+        harness.tell("one");
+        harness.batchAt("x");
 
-        bench.pass(Duration.ofSeconds(3));
+        harness.advance(Duration.ofSeconds(3));
 
-        bench.assertAsked("y");
+        harness.assertAsked("y");
     }
 
     @Test
     void eachFailureHasItsException() {
-        bench.leads(1, "x");
-        CompletableFuture<String> rejected = bench.say("one");
-        CommandBatch first = bench.batchAt("x");
-        CompletableFuture<String> overloaded = bench.say("two");
-        CommandBatch second = bench.batchAt("x");
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> rejected = harness.say("one");
+        CommandBatch first = harness.batchAt("x");
+        CompletableFuture<String> overloaded = harness.say("two");
+        CommandBatch second = harness.batchAt("x");
 
-        bench.answer(failed(first, Failure.REJECTED, "no such word"), failed(second, Failure.OVERLOADED, "too much"));
+        harness.answer(failed(first, Failure.REJECTED, "no such word"), failed(second, Failure.OVERLOADED, "too much"));
 
         assertEquals("no such word", failure(Rejected.class, rejected).getMessage());
         assertEquals("too much", failure(Overloaded.class, overloaded).getMessage());
     }
 
     @Test
-    void anAnswerCountsOnce() {
-        TestProbe<String> target = bench.kit.createTestProbe();
-        bench.leads(1, "x");
-        bench.proxy.tell(new Words.Say("one", target.getRef()));
-        CommandBatch batch = bench.batchAt("x");
+    void ignoresDuplicateAndUnknownReplies() {
+        TestProbe<String> target = harness.kit.createTestProbe();
+        harness.announceLeader(1, "x");
+        harness.proxy.tell(new Words.Say("one", target.getRef()));
+        CommandBatch batch = harness.batchAt("x");
         try {
-            bench.answer(bench.replied(first(batch), "first"));
-            bench.answer(bench.replied(first(batch), "second"));
-            bench.answer(bench.replied(first(batch) + 77, "third"));
-            bench.proxy.tell(new Words.Say("two", target.getRef()));
-            bench.answer(bench.replied(first(bench.batchAt("x")), "fourth"));
+            harness.answer(harness.replied(first(batch), "first"));
+            harness.answer(harness.replied(first(batch), "second"));
+            harness.answer(harness.replied(first(batch) + 77, "third"));
+            harness.proxy.tell(new Words.Say("two", target.getRef()));
+            harness.answer(harness.replied(first(harness.batchAt("x")), "fourth"));
         } catch (ValueCodec.CodecException e) {
             throw new AssertionError(e);
         }
 
-        assertEquals("first", target.receiveMessage(PATIENCE));
-        assertEquals("fourth", target.receiveMessage(PATIENCE));
+        assertEquals("first", target.receiveMessage(TIMEOUT));
+        assertEquals("fourth", target.receiveMessage(TIMEOUT));
     }
 
     @Test
-    void whatALostLeaderOfThisProcessMayHaveHandledHasAnUnknownOutcomeIfItCannotBeSent() {
-        bench.leads(1, "x");
-        CompletableFuture<String> reply = bench.ask(Words.Unsendable::new);
-        bench.batchAt("x");
+    void anUnserializableRetryHasAnUnknownOutcome() {
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.ask(Words.Unsendable::new);
+        harness.batchAt("x");
 
-        bench.isLocal = false;
-        bench.leads(2, "y");
+        harness.isLocal = false;
+        harness.announceLeader(2, "y");
 
         failure(UnknownOutcome.class, reply);
     }
 
     @Test
-    void commandsForAfarTravelAsBytesUpToTheirBounds() throws Exception {
-        bench.close();
-        bench = new ProxyBench(false);
-        TestProbe<String> target = bench.kit.createTestProbe();
-        bench.proxy.tell(new Words.Say("a".repeat(400), target.getRef()));
-        bench.proxy.tell(new Words.Say("b".repeat(400), target.getRef()));
-        bench.proxy.tell(new Words.Say("c", target.getRef()));
-        CompletableFuture<String> tooLarge = bench.say("x".repeat(501));
-        CompletableFuture<String> unwritable = bench.ask(Words.Unsendable::new);
-        bench.proxy.tell(new Words.Say("d", target.getRef()));
+    void serializesRemoteCommandsWithinTheSizeLimits() throws Exception {
+        harness.close();
+        harness = new ProxyHarness(false);
+        TestProbe<String> target = harness.kit.createTestProbe();
+        harness.proxy.tell(new Words.Say("a".repeat(400), target.getRef()));
+        harness.proxy.tell(new Words.Say("b".repeat(400), target.getRef()));
+        harness.proxy.tell(new Words.Say("c", target.getRef()));
+        CompletableFuture<String> tooLarge = harness.say("x".repeat(501));
+        CompletableFuture<String> unwritable = harness.ask(Words.Unsendable::new);
+        harness.proxy.tell(new Words.Say("d", target.getRef()));
 
-        bench.leads(1, "x");
+        harness.announceLeader(1, "x");
 
         List<Object> received = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            CommandBatch batch = bench.batchAt("x");
+            CommandBatch batch = harness.batchAt("x");
             SerializedCommands payload = assertInstanceOf(SerializedCommands.class, batch.payload());
-            assertTrue(payload.bytes().length() <= ProxyBench.SETTINGS.maxBatchBytes());
+            assertTrue(payload.bytes().length() <= ProxyHarness.SETTINGS.maxBatchBytes());
             Input bytes = new Input(payload.bytes().toArrayUnsafe());
             AskHome home = AskHome.of(batch.proxy());
-            received.addAll(bench.codec.readCommands(bytes, payload.count(), ClassShapes.NONE, home));
-            assertFalse(
-                    bench.codec.schemasAfter(bytes, 0).isEmpty(), "nothing but the shapes of their classes follows");
+            received.addAll(harness.codec.readCommands(bytes, payload.count(), ClassShapes.NONE, home));
+            assertFalse(harness.codec.schemasAfter(bytes, 0).isEmpty(), "only the schemas of their classes follow");
         }
         assertEquals(
                 List.of("a".repeat(400), "b".repeat(400), "c", "d"),
@@ -460,19 +461,19 @@ class ProxyTest {
     }
 
     @Test
-    void aStreamIsToldOfItsCommandsByTheirTickets() throws Exception {
-        TestProbe<StreamResults> stream = bench.kit.createTestProbe();
-        TestProbe<String> shared = bench.kit.createTestProbe();
-        bench.leads(1, "x");
+    void reportsResultsToAStreamByTicket() throws Exception {
+        TestProbe<StreamResults> stream = harness.kit.createTestProbe();
+        TestProbe<String> shared = harness.kit.createTestProbe();
+        harness.announceLeader(1, "x");
         List<Object> commands = IntStream.range(0, 12)
                 .<Object>mapToObj(i -> new Words.Say("w" + i, shared.getRef()))
                 .toList();
 
-        bench.inbox.tell(new ProxyInput.StreamedCommands(commands, 40, stream.getRef()));
-        StreamResults refused = stream.receiveMessage(ProxyBench.PATIENCE);
-        CommandBatch batch = bench.batchAt("x");
-        bench.answer(bench.replied(first(batch) + 1, "one"), bench.replied(first(batch), "zero"));
-        StreamResults answered = stream.receiveMessage(ProxyBench.PATIENCE);
+        harness.inbox.tell(new ProxyInput.StreamedCommands(commands, 40, stream.getRef()));
+        StreamResults refused = stream.receiveMessage(ProxyHarness.TIMEOUT);
+        CommandBatch batch = harness.batchAt("x");
+        harness.answer(harness.replied(first(batch) + 1, "one"), harness.replied(first(batch), "zero"));
+        StreamResults answered = stream.receiveMessage(ProxyHarness.TIMEOUT);
 
         assertEquals(
                 List.of(50L, 51L),
@@ -485,10 +486,10 @@ class ProxyTest {
     }
 
     @Test
-    void aLoneCommandIsSentAtOnceWithoutTimePassing() {
-        bench.leads(1, "x");
-        bench.tell("one");
+    void sendsASingleCommandWithoutDelay() {
+        harness.announceLeader(1, "x");
+        harness.tell("one");
 
-        assertEquals(List.of("one"), words(bench.batchAt("x")));
+        assertEquals(List.of("one"), words(harness.batchAt("x")));
     }
 }

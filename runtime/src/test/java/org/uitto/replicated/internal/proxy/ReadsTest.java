@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.replicated.internal.proxy.ProxyBench.assertReply;
-import static org.uitto.replicated.internal.proxy.ProxyBench.failure;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.assertReply;
+import static org.uitto.replicated.internal.proxy.ProxyHarness.failure;
 
 import com.esotericsoftware.kryo.io.Output;
 import java.time.Duration;
@@ -29,128 +29,128 @@ import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.replica.ReplicaBench;
+import org.uitto.replicated.internal.replica.ReplicaHarness;
 import org.uitto.replicated.internal.replica.Words;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftNotice.ReadsReady;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 
-/** Reads that any replica may answer: what the proxy asks of whom, and when a replica answers (thesis §6.4). */
+/** Tests reads that any replica may serve: the proxy's requests, and when a replica replies (thesis §6.4). */
 class ReadsTest {
-    private ProxyBench bench;
+    private ProxyHarness harness;
 
     @BeforeEach
     void start() {
-        bench = new ProxyBench(true);
+        harness = new ProxyHarness(true);
     }
 
     @AfterEach
     void stop() {
-        bench.close();
+        harness.close();
     }
 
     @Test
     void aLocalReadNeedsNoLeader() throws Exception {
-        CompletableFuture<String> reply = bench.read(Consistency.local());
+        CompletableFuture<String> reply = harness.read(Consistency.local());
 
-        ReadBatch reads = bench.readsAt("x");
+        ReadBatch reads = harness.readsAt("x");
         assertEquals(0, reads.minIndex());
-        bench.answer(reads, "old");
+        harness.answer(reads, "old");
         assertReply("old", reply);
     }
 
     @Test
-    void aLinearizableReadGoesWithAnIndexThatWasAskedForLater() throws Exception {
-        bench.leads(1, "z");
-        CompletableFuture<String> first = bench.read(Consistency.linearizable());
-        GetReadIndex question = bench.indexAskedAt("z");
-        CompletableFuture<String> second = bench.read(Consistency.linearizable());
-        bench.settled();
+    void aLinearizableReadUsesAnIndexRequestedAfterIt() throws Exception {
+        harness.announceLeader(1, "z");
+        CompletableFuture<String> first = harness.read(Consistency.linearizable());
+        GetReadIndex request = harness.indexAskedAt("z");
+        CompletableFuture<String> second = harness.read(Consistency.linearizable());
+        harness.awaitProcessed();
 
-        bench.inbox.tell(new ReadIndexReply(question.ticket(), 40));
-        ReadBatch reads = bench.readsAt("x");
-        GetReadIndex next = bench.indexAskedAt("z");
+        harness.inbox.tell(new ReadIndexReply(request.ticket(), 40));
+        ReadBatch reads = harness.readsAt("x");
+        GetReadIndex next = harness.indexAskedAt("z");
 
         assertEquals(40, reads.minIndex());
-        assertEquals(1, reads.payload().count(), "the second came after the question");
-        bench.answer(reads, "fresh");
+        assertEquals(1, reads.payload().count(), "the second read arrived after the index request");
+        harness.answer(reads, "fresh");
         assertReply("fresh", first);
         assertFalse(second.isDone());
-        bench.inbox.tell(new ReadIndexReply(question.ticket(), 41)); // Once more, and late.
-        bench.inbox.tell(new ReadIndexReply(next.ticket(), 42));
-        ReadBatch later = bench.readsAt("x");
+        harness.inbox.tell(new ReadIndexReply(request.ticket(), 41)); // A late duplicate.
+        harness.inbox.tell(new ReadIndexReply(next.ticket(), 42));
+        ReadBatch later = harness.readsAt("x");
         assertEquals(42, later.minIndex());
-        bench.answer(later, "fresher");
+        harness.answer(later, "fresher");
         assertReply("fresher", second);
     }
 
     @Test
-    void aStaleReadGoesWithAnIndexThatIsNoOlderThanItMayBe() {
-        bench.leads(1, "z");
-        bench.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
-        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("z").ticket(), 40));
-        bench.answer(bench.readsAt("x"), "fresh");
+    void aBoundedStaleReadReusesARecentEnoughIndex() {
+        harness.announceLeader(1, "z");
+        harness.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
+        harness.inbox.tell(new ReadIndexReply(harness.indexAskedAt("z").ticket(), 40));
+        harness.answer(harness.readsAt("x"), "fresh");
 
-        bench.pass(Duration.ofSeconds(4));
-        bench.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
-        ReadBatch reads = bench.readsAt("x");
+        harness.advance(Duration.ofSeconds(4));
+        harness.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
+        ReadBatch reads = harness.readsAt("x");
         assertEquals(40, reads.minIndex());
-        bench.answer(reads, "a little old");
+        harness.answer(reads, "a little old");
 
-        bench.pass(Duration.ofSeconds(2));
-        bench.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
-        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("z").ticket(), 50));
-        assertEquals(50, bench.readsAt("x").minIndex());
+        harness.advance(Duration.ofSeconds(2));
+        harness.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
+        harness.inbox.tell(new ReadIndexReply(harness.indexAskedAt("z").ticket(), 50));
+        assertEquals(50, harness.readsAt("x").minIndex());
     }
 
     @Test
-    void aReadAfterATokenGoesWithItsIndex() throws Exception {
-        CompletableFuture<String> reply = bench.read(Consistency.after(ReadToken.parse("17")));
+    void aReadAfterATokenUsesItsIndex() throws Exception {
+        CompletableFuture<String> reply = harness.read(Consistency.after(ReadToken.parse("17")));
 
-        ReadBatch reads = bench.readsAt("x");
+        ReadBatch reads = harness.readsAt("x");
         assertEquals(17, reads.minIndex());
-        bench.answer(reads, "mine");
+        harness.answer(reads, "mine");
         assertReply("mine", reply);
     }
 
     @Test
-    void anotherReplicaIsAskedIfOneDoesNotAnswer() throws Exception {
-        CompletableFuture<String> reply = bench.read(Consistency.local());
-        ReadBatch lost = bench.readsAt("x");
+    void retriesAtAnotherReplicaAfterATimeout() throws Exception {
+        CompletableFuture<String> reply = harness.read(Consistency.local());
+        ReadBatch lost = harness.readsAt("x");
 
-        bench.pass(Duration.ofSeconds(3));
-        ReadBatch again = bench.readsAt("y");
-        bench.answer(lost, "late");
-        bench.answer(again, "once more");
+        harness.advance(Duration.ofSeconds(3));
+        ReadBatch again = harness.readsAt("y");
+        harness.answer(lost, "late");
+        harness.answer(again, "once more");
 
         assertReply("late", reply);
-        bench.tellRead(Consistency.local());
-        bench.readsAt("y"); // It stays with the one that answers.
+        harness.tellRead(Consistency.local());
+        harness.readsAt("y"); // The proxy stays with the replica that replied.
     }
 
     @Test
-    void aReadMayTakeLongerThanEachReplicaIsWaitedFor() throws Exception {
-        CompletableFuture<String> reply = bench.read(Consistency.local());
-        ReadBatch slow = bench.readsAt("x");
-        bench.pass(Duration.ofSeconds(3));
-        bench.readsAt("y");
-        bench.pass(Duration.ofSeconds(5));
-        bench.readsAt("z");
+    void acceptsALateReplyFromAnEarlierReplica() throws Exception {
+        CompletableFuture<String> reply = harness.read(Consistency.local());
+        ReadBatch slow = harness.readsAt("x");
+        harness.advance(Duration.ofSeconds(3));
+        harness.readsAt("y");
+        harness.advance(Duration.ofSeconds(5));
+        harness.readsAt("z");
 
-        bench.answer(slow, "at last");
+        harness.answer(slow, "at last");
 
         assertReply("at last", reply);
     }
 
     @Test
-    void aReadThatWasSentTwiceAndIsTooMuchFailsAsOverload() {
-        CompletableFuture<String> reply = bench.read(Consistency.local());
-        bench.readsAt("x");
-        bench.pass(Duration.ofSeconds(3));
-        ReadBatch again = bench.readsAt("y");
+    void aRetriedReadCanFailAsOverloaded() {
+        CompletableFuture<String> reply = harness.read(Consistency.local());
+        harness.readsAt("x");
+        harness.advance(Duration.ofSeconds(3));
+        ReadBatch again = harness.readsAt("y");
 
-        bench.inbox.tell(new ReadResults(
+        harness.inbox.tell(new ReadResults(
                 List.of(new Failed(again.firstNumber(), again.attempt(), Failure.OVERLOADED, "too much")), 0));
 
         assertEquals(
@@ -159,26 +159,26 @@ class ReadsTest {
     }
 
     @Test
-    void givesUpInTheEnd() {
-        CompletableFuture<String> linearizable = bench.read(Consistency.linearizable());
-        CompletableFuture<String> local = bench.read(Consistency.local());
+    void eventuallyTimesOut() {
+        CompletableFuture<String> linearizable = harness.read(Consistency.linearizable());
+        CompletableFuture<String> local = harness.read(Consistency.local());
 
-        bench.pass(Duration.ofSeconds(25));
+        harness.advance(Duration.ofSeconds(25));
 
         assertTrue(failure(ReplicationException.NotLeader.class, linearizable).isWithoutEffect());
         failure(ReplicationException.NotLeader.class, local);
     }
 
     @Test
-    void aReplicaAnswersOnceItHasAppliedTheIndex() throws Exception {
-        try (ReplicaBench replica = new ReplicaBench()) {
-            EntryBatch first = replica.said(1, "one");
-            EntryBatch second = replica.said(1, "two");
+    void aReplicaRepliesOnceItHasAppliedTheIndex() throws Exception {
+        try (ReplicaHarness replica = new ReplicaHarness()) {
+            EntryBatch first = replica.entryOf(1, "one");
+            EntryBatch second = replica.entryOf(1, "two");
             replica.committed(first);
             replica.replica.tell(reads(replica, second.lastIndex(), replica.recall()));
             replica.replica.tell(reads(replica, first.lastIndex(), replica.recall()));
             assertEquals("one", replyOf(replica));
-            replica.assertSilence();
+            replica.assertNoMessages();
 
             replica.committed(second);
 
@@ -188,13 +188,13 @@ class ReadsTest {
 
     @Test
     void aReadThatWouldChangeSomethingIsRejected() throws Exception {
-        try (ReplicaBench replica = new ReplicaBench()) {
+        try (ReplicaHarness replica = new ReplicaHarness()) {
             replica.replica.tell(reads(replica, 0, replica.say("no")));
 
             Failed failed = assertInstanceOf(
                     Failed.class,
                     replica.proxy
-                            .expectMessageClass(ReadResults.class, ReplicaBench.PATIENCE)
+                            .expectMessageClass(ReadResults.class, ReplicaHarness.TIMEOUT)
                             .results()
                             .get(0));
 
@@ -204,37 +204,38 @@ class ReadsTest {
     }
 
     @Test
-    void aLeaderSaysTheIndexOnceItIsKnownToLead() throws Exception {
-        try (ReplicaBench replica = new ReplicaBench()) {
+    void aLeaderReturnsTheReadIndexOnceConfirmed() throws Exception {
+        try (ReplicaHarness replica = new ReplicaHarness()) {
             replica.lead(1);
             replica.replica.tell(new GetReadIndex(replica.proxy.getRef(), 7));
-            ConfirmReads confirm = replica.raft.expectMessageClass(ConfirmReads.class, ReplicaBench.PATIENCE);
-            replica.assertSilence();
+            ConfirmReads confirm = replica.raft.expectMessageClass(ConfirmReads.class, ReplicaHarness.TIMEOUT);
+            replica.assertNoMessages();
 
             replica.notices.tell(new ReadsReady(List.of(confirm.ticket())));
 
             assertEquals(
-                    new ReadIndexReply(7, ReplicaBench.SESSION), replica.proxy.receiveMessage(ReplicaBench.PATIENCE));
+                    new ReadIndexReply(7, ReplicaHarness.SESSION),
+                    replica.proxy.receiveMessage(ReplicaHarness.TIMEOUT));
         }
     }
 
-    private static ReadBatch reads(ReplicaBench replica, long minIndex, Words.Command command) {
+    private static ReadBatch reads(ReplicaHarness replica, long minIndex, Words.Command command) {
         return new ReadBatch(replica.proxy.getRef(), 1, 1, minIndex, new LocalCommands(List.of(command)));
     }
 
-    private static Object replyOf(ReplicaBench replica) {
-        ReadResults answers = replica.proxy.expectMessageClass(ReadResults.class, ReplicaBench.PATIENCE);
+    private static Object replyOf(ReplicaHarness replica) {
+        ReadResults answers = replica.proxy.expectMessageClass(ReadResults.class, ReplicaHarness.TIMEOUT);
         return assertInstanceOf(RepliedLocally.class, answers.results().get(0)).reply();
     }
 
     @Test
-    @DisplayName("F9 a read that waits while a snapshot is fetched is answered from the state that takes its place")
-    void aReadWaitsForTheSnapshotThatIsFetched() throws Exception {
-        try (ReplicaBench replica = new ReplicaBench()) {
-            replica.committed(replica.said(1, "mine"));
+    @DisplayName("F9 a read that waits during a snapshot transfer is served from the installed state")
+    void aReadWaitsForASnapshotTransfer() throws Exception {
+        try (ReplicaHarness replica = new ReplicaHarness()) {
+            replica.committed(replica.entryOf(1, "mine"));
             replica.replica.tell(reads(replica, 9, replica.recall()));
             replica.replica.tell(reads(replica, 10, replica.recall()));
-            replica.assertSilence();
+            replica.assertNoMessages();
             Output sessions = new Output(16, -1);
             new Sessions().write(sessions);
             SnapshotBytes theirs = replica.snapshotOf(sessions.toBytes(), new Words.Memory(List.of("x", "y")));
@@ -242,9 +243,9 @@ class ReadsTest {
             replica.notices.tell(new SnapshotRestored(9, theirs));
 
             assertEquals("x y", replyOf(replica));
-            replica.assertSilence();
-            replica.committed(
-                    new EntryBatch(new LogPosition(2, 10), replica.said(2, "z").payloads()));
+            replica.assertNoMessages();
+            replica.committed(new EntryBatch(
+                    new LogPosition(2, 10), replica.entryOf(2, "z").payloads()));
             assertEquals("x y z", replyOf(replica));
         }
     }

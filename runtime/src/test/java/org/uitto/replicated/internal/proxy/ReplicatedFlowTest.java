@@ -30,12 +30,12 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.StreamResults;
 
-/** A stream of commands. The proxy is a probe here, which answers as it is told. */
+/** Tests a stream of commands, with a test probe as the proxy. */
 class ReplicatedFlowTest {
     private record Add(int number, ActorRef<Integer> replyTo) {}
 
-    /** A command that has come, and whom to tell what becomes of it. */
-    private record Come(Add command, long ticket, ActorRef<StreamResults> stream) {
+    /** A received command, and the stream that awaits its result. */
+    private record Received(Add command, long ticket, ActorRef<StreamResults> stream) {
         void reply(int reply) {
             stream.tell(new StreamResults(List.of(new StreamResults.Reply(ticket, reply))));
         }
@@ -67,13 +67,13 @@ class ReplicatedFlowTest {
         return run(elements, flow(inFlight, LONG));
     }
 
-    /** The next that come, in the order in which they do. */
-    private List<Come> come(int count) {
-        List<Come> all = new ArrayList<>();
+    /** Receives the next {@code count} commands in order. */
+    private List<Received> receive(int count) {
+        List<Received> all = new ArrayList<>();
         while (all.size() < count) {
             StreamedCommands run = proxy.expectMessageClass(StreamedCommands.class, LONG);
             for (int i = 0; i < run.commands().size(); i++) {
-                all.add(new Come((Add) run.commands().get(i), run.firstTicket() + i, run.stream()));
+                all.add(new Received((Add) run.commands().get(i), run.firstTicket() + i, run.stream()));
             }
         }
         assertEquals(count, all.size());
@@ -93,19 +93,19 @@ class ReplicatedFlowTest {
     void yieldsRepliesInTheOrderOfTheElements() throws Exception {
         CompletionStage<List<Integer>> replies = run(4, 4);
 
-        List<Come> commands = come(4);
+        List<Received> commands = receive(4);
         for (int i = 3; i >= 0; i--) {
             commands.get(i).reply(commands.get(i).command().number() * 10);
         }
 
         assertEquals(
                 List.of(1, 2, 3, 4),
-                commands.stream().map(come -> come.command().number()).toList());
+                commands.stream().map(receive -> receive.command().number()).toList());
         assertEquals(List.of(10, 20, 30, 40), result(replies));
     }
 
     @Test
-    void whatIsAtHandGoesInOneMessage() throws Exception {
+    void batchesAvailableElementsInOneMessage() throws Exception {
         CompletionStage<List<Integer>> replies = run(100, 100);
 
         StreamedCommands first = proxy.expectMessageClass(StreamedCommands.class, LONG);
@@ -119,25 +119,24 @@ class ReplicatedFlowTest {
     }
 
     @Test
-    void takesNoFurtherElementWhileAsManyAreUnderWayAsMayBe() throws Exception {
+    void appliesBackpressureAtTheInFlightLimit() throws Exception {
         CompletionStage<List<Integer>> replies = run(5, 2);
 
-        List<Come> first = come(2);
-        proxy.expectNoMessage(
-                Duration.ofMillis(50)); // Were it to send more, this might miss it, but never the other way.
+        List<Received> first = receive(2);
+        proxy.expectNoMessage(Duration.ofMillis(50)); // May miss an extra message, but never fails spuriously.
         first.forEach(add -> add.reply(add.command().number()));
         IntStream.range(2, 5)
-                .forEach(i -> come(1).forEach(add -> add.reply(add.command().number())));
+                .forEach(i -> receive(1).forEach(add -> add.reply(add.command().number())));
 
         assertEquals(List.of(1, 2, 3, 4, 5), result(replies));
     }
 
     @Test
-    void failsForTheReasonOfTheCommandThatFails() {
+    void failsWithTheCauseOfAFailedCommand() {
         CompletionStage<List<Integer>> replies = run(2, 2);
         ReplicationException reason = new ReplicationException.Overloaded("too much");
 
-        List<Come> commands = come(2);
+        List<Received> commands = receive(2);
         commands.get(1).reply(2);
         commands.get(0).fail(reason);
 
@@ -145,13 +144,13 @@ class ReplicatedFlowTest {
     }
 
     @Test
-    void leavesOutWhatFailsIfItIsToResume() throws Exception {
+    void skipsFailedCommandsWithResumingSupervision() throws Exception {
         CompletionStage<List<Integer>> replies = run(
                 3,
                 flow(3, LONG)
                         .withAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider())));
 
-        List<Come> commands = come(3);
+        List<Received> commands = receive(3);
         commands.get(0).reply(1);
         commands.get(1).fail(new ReplicationException.Overloaded("too much"));
         commands.get(2).reply(3);
@@ -163,22 +162,22 @@ class ReplicatedFlowTest {
     void failsIfThereIsNoReplyInTime() {
         CompletionStage<List<Integer>> replies = run(2, flow(2, Duration.ofMillis(50)));
 
-        come(2).get(1).reply(2);
+        receive(2).get(1).reply(2);
 
         assertInstanceOf(TimeoutException.class, failure(replies));
     }
 
     @Test
-    void aReplyByAnotherWayFailsItSinceItBelongsToNoCommand() {
+    void failsOnAReplyThatBypassesTheProxy() {
         CompletionStage<List<Integer>> replies = run(2, 2);
 
-        come(2).get(0).command().replyTo().tell(1);
+        receive(2).get(0).command().replyTo().tell(1);
 
         assertTrue(String.valueOf(failure(replies).getMessage()).contains("thenReply"));
     }
 
     @Test
-    void whatTheCommandCanNotBeMadeOfFailsIt() {
+    void failsIfTheCommandFactoryThrows() {
         IllegalStateException trouble = new IllegalStateException("no command");
         CompletionStage<List<Integer>> replies = run(
                 1, ReplicatedFlow.<Integer, Add, Integer>ask(proxy.getRef().narrow(), 1, LONG, (element, replyTo) -> {

@@ -31,8 +31,8 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
- * What it saves that a command names whoever asks by the name alone, see {@link AskHome}: nanoseconds a command, written by a client and read by a
- * leader, each command with an ask of its own.
+ * Measures the saving from shortening the paths of ask actors (see {@link AskHome}), in nanoseconds per command written
+ * by a client and read by a leader. Each command has its own ask.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -43,7 +43,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 public class AskReferenceBenchmark {
     private static final int BATCH = 256;
 
-    /** With so many, Pekko has forgotten a reference when it comes again. */
+    /** Enough that Pekko's cache has evicted a reference before it recurs. */
     private static final int BATCHES = 64;
 
     private final ActorTestKit client = ActorTestKit.create("client", settings());
@@ -52,7 +52,7 @@ public class AskReferenceBenchmark {
     private final ValueCodec reader = new ValueCodec(leader.system());
     private final ActorRef<Object> proxy = client.createTestProbe().getRef();
     private final AskHome home = AskHome.of(proxy);
-    private final AskHome homeFromAfar = AskHome.of(ActorRefResolver.get(leader.system())
+    private final AskHome remoteHome = AskHome.of(ActorRefResolver.get(leader.system())
             .resolveActorRef(ActorRefResolver.get(client.system()).toSerializationFormat(proxy)));
     private final SizeLimit limit = new SizeLimit(1 << 20, "none");
     private final List<Words.Say> commands = new ArrayList<>();
@@ -61,7 +61,7 @@ public class AskReferenceBenchmark {
     private final List<byte[]> full = new ArrayList<>();
     private int next;
 
-    /** Has all commands made, and written in both ways. */
+    /** Creates all commands and serializes them in both ways. */
     @Setup
     public void begin() throws CodecException {
         for (int i = 0; i < BATCHES * BATCH; i++) {
@@ -107,7 +107,7 @@ public class AskReferenceBenchmark {
         return next;
     }
 
-    /** At the client, as it is done. */
+    /** Client side, with shortened paths. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Output writeNames() throws CodecException {
@@ -119,7 +119,7 @@ public class AskReferenceBenchmark {
         return buffer;
     }
 
-    /** At the client, as it would be without names. */
+    /** Client side, with full paths. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Output writeInFull() throws CodecException {
@@ -130,14 +130,14 @@ public class AskReferenceBenchmark {
         return buffer;
     }
 
-    /** At the leader, as it is done. */
+    /** Leader side, with shortened paths. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object readNames() {
         return read(named);
     }
 
-    /** At the leader, as it would be without names. */
+    /** Leader side, with full paths. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object readInFull() {
@@ -145,6 +145,6 @@ public class AskReferenceBenchmark {
     }
 
     private List<Object> read(List<byte[]> batches) {
-        return reader.readCommands(new Input(batches.get(nextBatch())), BATCH, ClassShapes.NONE, homeFromAfar);
+        return reader.readCommands(new Input(batches.get(nextBatch())), BATCH, ClassShapes.NONE, remoteHome);
     }
 }

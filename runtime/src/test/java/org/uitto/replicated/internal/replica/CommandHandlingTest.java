@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.replicated.internal.replica.ReplicaBench.PATIENCE;
+import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
 import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayList;
@@ -30,53 +30,53 @@ import org.uitto.replicated.internal.replica.Words.Said;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftNotice.ReadsReady;
 
-/** What becomes of commands on a leader: their effects, the bounds, and the ways in which they fail. */
+/** Tests commands on a leader: their effects, limits and failures. */
 class CommandHandlingTest {
     private static Act act(BiFunction<EffectFactory<Said, Memory>, Memory, Effect<Said, Memory>> how) {
         return new Act(how);
     }
 
-    private static void confirm(ReplicaBench bench) {
-        ConfirmReads confirm = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
-        bench.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+    private static void confirm(ReplicaHarness harness) {
+        ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
+        harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
     }
 
     @Test
     void stepsRunInOrderOnceCommittedWithTheStateAfterTheCommand() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
             List<String> ran = new CopyOnWriteArrayList<>();
-            bench.lead(1);
-            bench.locally(
+            harness.lead(1);
+            harness.sendLocal(
                     act((effect, state) -> effect.persist(List.of(new Said("one"), new Said("two")))
                             .thenRun(after -> ran.add("first " + after.all()))
                             .thenRun(() -> ran.add("second"))
-                            .thenReply(bench.asker.getRef(), Memory::all)
+                            .thenReply(harness.asker.getRef(), Memory::all)
                             .thenNoReply()),
-                    bench.say("three"));
-            EntryBatch entries = bench.proposed();
+                    harness.say("three"));
+            EntryBatch entries = harness.proposed();
             List<EntryKind> kinds = new ArrayList<>();
             entries.payloads().forEach((kind, array, offset, length) -> kinds.add(kind));
             assertEquals(
                     List.of(EntryKind.NO_OP, EntryKind.EVENTS, EntryKind.EVENTS),
                     kinds,
-                    "the events of a command are one entry, and the first of a term is told of their classes");
-            bench.settled();
+                    "the events of a command form one entry, and their schemas precede the first of a term");
+            harness.awaitProcessed();
             assertEquals(List.of(), ran);
 
-            bench.committed(entries);
+            harness.committed(entries);
 
-            assertEquals("one two", bench.reply());
-            assertEquals("one two three", bench.reply());
+            assertEquals("one two", harness.reply());
+            assertEquals("one two three", harness.reply());
             assertEquals(List.of("first one two", "second"), ran);
         }
     }
 
     @Test
-    void whatChangesNothingAndSaysNothingIsDoneAtOnce() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
+    void aCommandWithoutEventsOrReplyCompletesImmediately() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
 
-            long number = bench.locally(
+            long number = harness.sendLocal(
                     act((effect, state) -> effect.none()),
                     act((effect, state) -> effect.unhandled()),
                     act((effect, state) -> effect.noReply()),
@@ -88,67 +88,67 @@ class CommandHandlingTest {
                             new Done(number + 1, 1),
                             new Done(number + 2, 1),
                             new Done(number + 3, 1)),
-                    bench.answers());
-            bench.raft.expectNoMessage(java.time.Duration.ofMillis(20));
+                    harness.results());
+            harness.raft.expectNoMessage(java.time.Duration.ofMillis(20));
         }
     }
 
     @Test
     void aStepWithoutEventsWaitsForAConfirmation() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
             List<String> ran = new CopyOnWriteArrayList<>();
-            bench.lead(1);
-            bench.locally(act((effect, state) -> effect.none().thenRun(() -> ran.add("ran"))));
-            bench.settled();
+            harness.lead(1);
+            harness.sendLocal(act((effect, state) -> effect.none().thenRun(() -> ran.add("ran"))));
+            harness.awaitProcessed();
             assertEquals(List.of(), ran);
 
-            confirm(bench);
+            confirm(harness);
 
-            bench.answers();
+            harness.results();
             assertEquals(List.of("ran"), ran);
         }
     }
 
     @Test
-    void aStepThatFailsDoesNotKeepTheNextFromRunning() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
-            bench.locally(act((effect, state) -> effect.persist(new Said("one"))
+    void aFailingStepDoesNotPreventTheNext() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
+            harness.sendLocal(act((effect, state) -> effect.persist(new Said("one"))
                     .thenRun(() -> {
                         throw new IllegalStateException("as asked");
                     })
-                    .thenReply(bench.asker.getRef(), Memory::all)));
+                    .thenReply(harness.asker.getRef(), Memory::all)));
 
-            bench.committed(bench.proposed());
+            harness.committed(harness.proposed());
 
-            assertEquals("one", bench.reply());
-            assertInstanceOf(Done.class, bench.answers().get(0));
+            assertEquals("one", harness.reply());
+            assertInstanceOf(Done.class, harness.results().get(0));
         }
     }
 
     @Test
-    void stopsOnceWhatItSawIsCommitted() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
-            bench.locally(bench.say("one"), act((effect, state) -> effect.stop()));
-            EntryBatch entry = bench.proposed();
-            ConfirmReads confirm = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
-            bench.locally(bench.say("two"));
-            bench.proposed();
+    void stopsOnlyOnceEarlierEventsAreCommitted() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
+            harness.sendLocal(harness.say("one"), act((effect, state) -> effect.stop()));
+            EntryBatch entry = harness.proposed();
+            ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
+            harness.sendLocal(harness.say("two"));
+            harness.proposed();
 
-            bench.committed(entry);
-            assertEquals("one", bench.reply());
-            bench.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+            harness.committed(entry);
+            assertEquals("one", harness.reply());
+            harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
 
-            bench.asker.expectTerminated(bench.replica, PATIENCE);
+            harness.asker.expectTerminated(harness.replica, TIMEOUT);
             assertEquals(
                     List.of("LeadershipGained[term=1] []", "Applied[index=3] [one]", "LeadershipLost[term=1] [one]"),
-                    bench.signals);
-            assertInstanceOf(Done.class, bench.answers().get(0), "the first word");
-            assertInstanceOf(Done.class, bench.answers().get(0), "the stop");
+                    harness.signals);
+            assertInstanceOf(Done.class, harness.results().get(0), "the first word");
+            assertInstanceOf(Done.class, harness.results().get(0), "the stop");
             assertEquals(
                     Failure.LEADERSHIP_LOST,
-                    assertInstanceOf(Failed.class, bench.answers().get(0)).failure(),
+                    assertInstanceOf(Failed.class, harness.results().get(0)).failure(),
                     "the second word");
         }
     }
@@ -156,19 +156,19 @@ class CommandHandlingTest {
     @Test
     @DisplayName("a failed handler rejects its command and leaves no trace in the state")
     void aFailedHandlerLeavesNoTrace() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
 
-            long number = bench.locally(
+            long number = harness.sendLocal(
                     act((effect, state) -> {
                         throw new IllegalArgumentException("as asked");
                     }),
                     act((effect, state) -> effect.persist(List.of(new Said("half"), new Said("unspeakable")))),
-                    bench.say("whole"));
-            EntryBatch proposed = bench.proposed();
-            confirm(bench);
+                    harness.say("whole"));
+            EntryBatch proposed = harness.proposed();
+            confirm(harness);
 
-            List<CommandResult> answers = bench.answers();
+            List<CommandResult> answers = harness.results();
             assertEquals(
                     new Failed(
                             number,
@@ -180,104 +180,106 @@ class CommandHandlingTest {
                     Failure.REJECTED,
                     assertInstanceOf(Failed.class, answers.get(1)).failure());
             assertEquals(1, proposed.payloads().count());
-            bench.committed(proposed);
-            assertEquals("whole", bench.reply());
+            harness.committed(proposed);
+            assertEquals("whole", harness.reply());
         }
     }
 
     @Test
-    void anErrorOfAHandlerRejectsItsCommandAlone() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
-            bench.locally(
+    void anErrorInAHandlerRejectsOnlyItsCommand() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
+            harness.sendLocal(
                     act((effect, state) -> {
                         throw new StackOverflowError();
                     }),
                     act((effect, state) -> {
                         throw new NoClassDefFoundError("gone/Helper");
                     }),
-                    bench.say("next"));
-            EntryBatch proposed = bench.proposed();
-            confirm(bench);
+                    harness.say("next"));
+            EntryBatch proposed = harness.proposed();
+            confirm(harness);
 
-            for (CommandResult answer : bench.answers()) {
+            for (CommandResult answer : harness.results()) {
                 assertEquals(
                         Failure.REJECTED, assertInstanceOf(Failed.class, answer).failure());
             }
-            bench.committed(proposed);
-            assertEquals("next", bench.reply());
+            harness.committed(proposed);
+            assertEquals("next", harness.reply());
         }
     }
 
     @Test
-    @DisplayName("K10 C28 more commands than may wait are refused as overload, until some are committed")
-    void moreCommandsThanMayWaitAreRefused() throws Exception {
-        try (ReplicaBench bench =
-                new ReplicaBench(ReplicaBench.settings(2, 1_000_000, 10_000, 10_000, Long.MAX_VALUE))) {
-            bench.lead(1);
+    @DisplayName("K10 C28 commands beyond the uncommitted limit are refused as overload, until some are committed")
+    void refusesCommandsBeyondTheUncommittedLimit() throws Exception {
+        try (ReplicaHarness harness =
+                new ReplicaHarness(ReplicaHarness.settings(2, 1_000_000, 10_000, 10_000, Long.MAX_VALUE))) {
+            harness.lead(1);
 
-            long number = bench.locally(bench.say("one"), bench.recall(), bench.say("three"), bench.recall());
+            long number =
+                    harness.sendLocal(harness.say("one"), harness.recall(), harness.say("three"), harness.recall());
 
-            List<CommandResult> refused = bench.answers();
+            List<CommandResult> refused = harness.results();
             assertEquals(2, refused.size());
             Failed failed = assertInstanceOf(Failed.class, refused.get(0));
             assertEquals(number + 2, failed.number());
             assertEquals(Failure.OVERLOADED, failed.failure());
             assertTrue(failed.message().contains("uitto.replica.max-uncommitted-commands"), failed.message());
-            bench.committed(bench.proposed());
-            confirm(bench);
-            assertEquals("one", bench.reply());
-            assertEquals("one", bench.reply());
-            bench.locally(bench.say("two"));
-            bench.committed(bench.proposed());
-            assertEquals("one two", bench.reply());
+            harness.committed(harness.proposed());
+            confirm(harness);
+            assertEquals("one", harness.reply());
+            assertEquals("one", harness.reply());
+            harness.sendLocal(harness.say("two"));
+            harness.committed(harness.proposed());
+            assertEquals("one two", harness.reply());
         }
     }
 
     @Test
-    @DisplayName("C28 more bytes of events than may wait are refused as overload, until some are committed")
-    void moreBytesThanMayWaitAreRefused() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench(ReplicaBench.settings(1_000, 300, 10_000, 10_000, Long.MAX_VALUE))) {
-            bench.lead(1);
-            bench.locally(bench.say("x".repeat(300)), bench.say("more"));
+    @DisplayName("C28 event bytes beyond the uncommitted limit are refused as overload, until some are committed")
+    void refusesEventBytesBeyondTheUncommittedLimit() throws Exception {
+        try (ReplicaHarness harness =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 300, 10_000, 10_000, Long.MAX_VALUE))) {
+            harness.lead(1);
+            harness.sendLocal(harness.say("x".repeat(300)), harness.say("more"));
 
             assertEquals(
                     Failure.OVERLOADED,
-                    assertInstanceOf(Failed.class, bench.answers().get(0)).failure());
+                    assertInstanceOf(Failed.class, harness.results().get(0)).failure());
 
-            bench.committed(bench.proposed());
-            bench.reply();
-            bench.locally(bench.say("again"));
-            assertEquals(1, bench.proposed().payloads().count());
+            harness.committed(harness.proposed());
+            harness.reply();
+            harness.sendLocal(harness.say("again"));
+            assertEquals(1, harness.proposed().payloads().count());
         }
     }
 
     @Test
     void eventsLargerThanAllowedAreRejectedWithoutATrace() throws Exception {
-        try (ReplicaBench bench =
-                new ReplicaBench(ReplicaBench.settings(1_000, 1_000_000, 200, 10_000, Long.MAX_VALUE))) {
-            bench.lead(1);
+        try (ReplicaHarness harness =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 200, 10_000, Long.MAX_VALUE))) {
+            harness.lead(1);
 
-            bench.locally(bench.say("x".repeat(200)), bench.say("small"));
-            EntryBatch proposed = bench.proposed();
-            confirm(bench);
+            harness.sendLocal(harness.say("x".repeat(200)), harness.say("small"));
+            EntryBatch proposed = harness.proposed();
+            confirm(harness);
 
-            Failed failed = assertInstanceOf(Failed.class, bench.answers().get(0));
+            Failed failed = assertInstanceOf(Failed.class, harness.results().get(0));
             assertEquals(Failure.REJECTED, failed.failure());
             assertTrue(failed.message().contains("200 are allowed (uitto.replica.max-event-bytes)"), failed.message());
-            bench.committed(proposed);
-            assertEquals("small", bench.reply());
+            harness.committed(proposed);
+            assertEquals("small", harness.reply());
         }
     }
 
     @Test
-    void aCommandThatIsUnknownIsRejected() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
-            long number = bench.sent(new ReplicaInput.LocalCommands(List.of("no command")));
-            confirm(bench);
+    void rejectsAnUnknownCommand() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
+            long number = harness.sent(new ReplicaInput.LocalCommands(List.of("no command")));
+            confirm(harness);
 
-            Failed failed = assertInstanceOf(Failed.class, bench.answers().get(0));
+            Failed failed = assertInstanceOf(Failed.class, harness.results().get(0));
 
             assertEquals(number, failed.number());
             assertEquals(Failure.REJECTED, failed.failure());
@@ -286,92 +288,92 @@ class CommandHandlingTest {
     }
 
     @Test
-    void repliesToAfarTravelTogetherWithTheAnswers() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
-            long number = bench.fromAfar(bench.say("one"), bench.say("two"));
+    void remoteRepliesAreSentWithTheResults() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
+            long number = harness.sendRemote(harness.say("one"), harness.say("two"));
 
-            bench.committed(bench.proposed());
+            harness.committed(harness.proposed());
 
-            List<CommandResult> answers = bench.answers();
+            List<CommandResult> answers = harness.results();
             assertEquals(2, answers.size());
             for (int i = 0; i < 2; i++) {
                 Replied replied = assertInstanceOf(Replied.class, answers.get(i));
                 assertEquals(number + i, replied.number());
-                Object value = bench.codec.read(new Input(replied.value().toArrayUnsafe()));
+                Object value = harness.codec.read(new Input(replied.value().toArrayUnsafe()));
                 assertEquals(i == 0 ? "one" : "one two", value);
             }
-            bench.assertSilence();
+            harness.assertNoMessages();
         }
     }
 
     @Test
-    void theReplyOfAReadThatIsTooLargeToTravelIsRejected() throws Exception {
-        try (ReplicaBench bench =
-                new ReplicaBench(ReplicaBench.settings(1_000, 1_000_000, 10_000, 100, Long.MAX_VALUE))) {
-            bench.lead(1);
-            bench.locally(bench.say("x".repeat(200)));
-            bench.committed(bench.proposed());
-            bench.reply();
-            bench.answers();
+    void rejectsAReadWithAnOversizedReply() throws Exception {
+        try (ReplicaHarness harness =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 100, Long.MAX_VALUE))) {
+            harness.lead(1);
+            harness.sendLocal(harness.say("x".repeat(200)));
+            harness.committed(harness.proposed());
+            harness.reply();
+            harness.results();
 
-            bench.fromAfar(bench.recall());
-            confirm(bench);
+            harness.sendRemote(harness.recall());
+            confirm(harness);
 
-            Failed failed = assertInstanceOf(Failed.class, bench.answers().get(0));
+            Failed failed = assertInstanceOf(Failed.class, harness.results().get(0));
             assertEquals(Failure.REJECTED, failed.failure());
             assertTrue(failed.message().contains("uitto.replica.max-answer-bytes"), failed.message());
         }
     }
 
     @Test
-    void answersLargerThanOneMessageTravelInSeveral() throws Exception {
-        try (ReplicaBench bench =
-                new ReplicaBench(ReplicaBench.settings(1_000, 1_000_000, 10_000, 500, Long.MAX_VALUE))) {
-            bench.lead(1);
+    void splitsResultsAcrossSeveralMessages() throws Exception {
+        try (ReplicaHarness harness =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 500, Long.MAX_VALUE))) {
+            harness.lead(1);
             String word = "x".repeat(100);
-            bench.fromAfar(bench.say(word), bench.say(word), bench.say(word));
+            harness.sendRemote(harness.say(word), harness.say(word), harness.say(word));
 
-            bench.committed(bench.proposed());
+            harness.committed(harness.proposed());
 
-            assertEquals(2, bench.answers().size());
-            assertEquals(1, bench.answers().size());
+            assertEquals(2, harness.results().size());
+            assertEquals(1, harness.results().size());
         }
     }
 
     @Test
-    void aCommandThatCantBeReadIsRejectedAndTheNextIsHandled() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            bench.lead(1);
+    void rejectsAnUnreadableCommandAndHandlesTheNext() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.lead(1);
             byte[] bad = {(byte) 0xc6, 2, 0, 0, (byte) 0x83, '9', '9', 1, 0, 0, 0, 0};
-            byte[] good = bench.codec.write(List.of(bench.say("good")));
+            byte[] good = harness.codec.write(List.of(harness.say("good")));
             ByteString both = ByteString.fromArray(bad).concat(ByteString.fromArray(good));
-            bench.sent(new ReplicaInput.SerializedCommands(2, both));
-            EntryBatch proposed = bench.proposed();
-            confirm(bench);
+            harness.sent(new ReplicaInput.SerializedCommands(2, both));
+            EntryBatch proposed = harness.proposed();
+            confirm(harness);
 
-            List<CommandResult> refused = bench.answers();
+            List<CommandResult> refused = harness.results();
             assertEquals(1, refused.size(), refused.toString());
             assertEquals(
                     Failure.REJECTED,
                     assertInstanceOf(Failed.class, refused.get(0)).failure());
-            bench.committed(proposed);
-            assertInstanceOf(Replied.class, bench.answers().get(0));
+            harness.committed(proposed);
+            assertInstanceOf(Replied.class, harness.results().get(0));
         }
     }
 
     @Test
-    void aReplyToAnotherThanTheOneWhoAskedIsToldDirectly() throws Exception {
-        try (ReplicaBench bench = new ReplicaBench()) {
-            TestProbe<String> other = bench.kit.createTestProbe();
-            bench.lead(1);
-            bench.locally(
+    void sendsAReplyToAThirdPartyDirectly() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            TestProbe<String> other = harness.kit.createTestProbe();
+            harness.lead(1);
+            harness.sendLocal(
                     act((effect, state) -> effect.persist(new Said("one")).thenReply(other.getRef(), Memory::all)));
 
-            bench.committed(bench.proposed());
+            harness.committed(harness.proposed());
 
-            assertEquals("one", other.receiveMessage(PATIENCE));
-            assertInstanceOf(Done.class, bench.answers().get(0));
+            assertEquals("one", other.receiveMessage(TIMEOUT));
+            assertInstanceOf(Done.class, harness.results().get(0));
         }
     }
 }

@@ -52,7 +52,10 @@ import org.uitto.replicated.internal.state.Leadership;
 import org.uitto.replicated.internal.state.Leadership.LeadershipSetup;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 
-/** What a command of a hundred characters costs on its way, beside network, disk and hand-overs: nanoseconds a command. */
+/**
+ * Measures the CPU cost of a command of 100 characters, in nanoseconds per command, excluding network, disk and thread
+ * handoffs.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -65,7 +68,7 @@ public class CommandPathBenchmark {
     private static final long SESSION = 1;
     private static final Duration LONG = Duration.ofHours(1);
 
-    /** Counts what it is told. */
+    /** Counts its commands. */
     private static final class Tally extends ReplicatedBehavior<Words.Say, Words.Said, Long> {
         @Override
         protected Long emptyState() {
@@ -102,8 +105,8 @@ public class CommandPathBenchmark {
             new LogPosition(1, SESSION),
             Payloads.single(EntryKind.SESSION_OPENED, new SessionEntry(TIME_MILLIS, 60_000, 10).toBytes()));
     private final byte[] packed =
-            ((SerializedCommands) packedAnew().payload()).bytes().toArrayUnsafe();
-    private final EntryBatch entries = new EntryBatch(new LogPosition(1, SESSION + 1), handledAnew());
+            ((SerializedCommands) packBatch().payload()).bytes().toArrayUnsafe();
+    private final EntryBatch entries = new EntryBatch(new LogPosition(1, SESSION + 1), handleBatch());
 
     @TearDown
     public void stop() {
@@ -114,10 +117,10 @@ public class CommandPathBenchmark {
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object pack() {
-        return packedAnew();
+        return packBatch();
     }
 
-    private CommandPacker.Packed packedAnew() {
+    private CommandPacker.Packed packBatch() {
         ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
         for (int i = 0; i < BATCH; i++) {
             waiting.add(new PendingCommand(command, ReplyHandler.of(command), 0));
@@ -132,7 +135,7 @@ public class CommandPathBenchmark {
         codec.beginBatch();
         try {
             return codec.readCommands(
-                    new Input(packed), BATCH, ClassShapes.NONE, home); // What follows them says how their classes look.
+                    new Input(packed), BATCH, ClassShapes.NONE, home); // The schemas of their classes follow them.
         } finally {
             codec.endBatch();
         }
@@ -142,10 +145,10 @@ public class CommandPathBenchmark {
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object handle() {
-        return handledAnew();
+        return handleBatch();
     }
 
-    private Payloads handledAnew() {
+    private Payloads handleBatch() {
         Leadership<Words.Say, Words.Said, Long> leadership = new Leadership<>(
                 1,
                 new SpeculativeState<>(0L, Set.of(), Map.of(), TIME_MILLIS, Lineage.UNKNOWN),
@@ -160,11 +163,11 @@ public class CommandPathBenchmark {
                         }),
                         () -> TIME_MILLIS,
                         kit.system().log()));
-        BatchHeader sending = new BatchHeader(SESSION, 1, 1, 1, 1, false);
+        BatchHeader header = new BatchHeader(SESSION, 1, 1, 1, 1, false);
         codec.beginBatch();
         try {
             for (int i = 0; i < BATCH; i++) {
-                leadership.handle(new CommandOrigin(proxy, sending, 1 + i, ReplyTargets.of(command), false), command);
+                leadership.handle(new CommandOrigin(proxy, header, 1 + i, ReplyTargets.of(command), false), command);
             }
         } finally {
             codec.endBatch();

@@ -16,41 +16,40 @@ import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.role.internal.RaftNotice.LogRecovered;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 
-/** With which state a behavior hears what happens to its replica. */
+/** Tests which state a behavior receives with each replica signal. */
 class ReplicaSignalsTest {
-    private ReplicaBench bench;
+    private ReplicaHarness harness;
 
     @BeforeEach
     void start() throws Exception {
-        bench = new ReplicaBench();
+        harness = new ReplicaHarness();
     }
 
     @AfterEach
     void stop() {
-        bench.close();
+        harness.close();
     }
 
     private SnapshotBytes snapshotOf(String... words) {
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
-        return bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of(words)));
+        return harness.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of(words)));
     }
 
     @Test
-    @DisplayName(
-            "a node that leads after all have restarted hears so with the whole log in its state, not the snapshot alone")
-    void leadershipIsToldOnceAllThatIsOlderIsApplied() throws Exception {
-        bench.notices.tell(new SnapshotRestored(new LogPosition(1, 1), snapshotOf("one", "two")));
-        EntryBatch three = bench.said(1, "three");
-        EntryBatch four = bench.said(1, "four");
-        bench.notices.tell(new LogRecovered(four.last()));
-        bench.lead(2, three, four);
-        bench.settled();
-        assertEquals(List.of("Applied[index=1] [one two]"), bench.signals);
+    @DisplayName("after a full restart, LeadershipGained comes with the whole log applied, not just the snapshot")
+    void signalsLeadershipOnceEarlierEntriesAreApplied() throws Exception {
+        harness.notices.tell(new SnapshotRestored(new LogPosition(1, 1), snapshotOf("one", "two")));
+        EntryBatch three = harness.entryOf(1, "three");
+        EntryBatch four = harness.entryOf(1, "four");
+        harness.notices.tell(new LogRecovered(four.last()));
+        harness.lead(2, three, four);
+        harness.awaitProcessed();
+        assertEquals(List.of("Applied[index=1] [one two]"), harness.signals);
 
-        bench.committed(three);
-        bench.committed(four);
-        bench.settled();
+        harness.committed(three);
+        harness.committed(four);
+        harness.awaitProcessed();
 
         assertEquals(
                 List.of(
@@ -59,56 +58,56 @@ class ReplicaSignalsTest {
                         "Applied[index=3] [one two three four]",
                         "RecoveryCompleted[] [one two three four]",
                         "LeadershipGained[term=2] [one two three four]"),
-                bench.signals);
+                harness.signals);
     }
 
     @Test
-    void noCommandIsHandledBeforeTheBehaviorKnowsThatItLeads() throws Exception {
-        EntryBatch older = bench.said(1, "older");
-        bench.lead(2, older);
-        bench.locally(bench.say("newer"));
-        bench.settled();
-        bench.raft.expectNoMessage();
+    void handlesNoCommandBeforeSignallingLeadership() throws Exception {
+        EntryBatch older = harness.entryOf(1, "older");
+        harness.lead(2, older);
+        harness.sendLocal(harness.say("newer"));
+        harness.awaitProcessed();
+        harness.raft.expectNoMessage();
 
-        bench.committed(older);
-        bench.committed(bench.proposed());
+        harness.committed(older);
+        harness.committed(harness.proposed());
 
-        assertEquals("older newer", bench.reply());
-        assertTrue(bench.signals.contains("LeadershipGained[term=2] [older]"), bench.signals::toString);
+        assertEquals("older newer", harness.reply());
+        assertTrue(harness.signals.contains("LeadershipGained[term=2] [older]"), harness.signals::toString);
     }
 
     @Test
-    void aLeadershipThatEndsBeforeItsBehaviorHeardOfItIsNotToldAtAll() throws Exception {
-        bench.lead(2, bench.said(1, "older"));
-        bench.locally(bench.say("newer"));
-        bench.loseLeadership();
-        bench.answers();
+    void signalsNothingIfLeadershipIsLostBeforeItIsSignalled() throws Exception {
+        harness.lead(2, harness.entryOf(1, "older"));
+        harness.sendLocal(harness.say("newer"));
+        harness.loseLeadership();
+        harness.results();
 
-        assertEquals(List.of(), bench.signals);
+        assertEquals(List.of(), harness.signals);
     }
 
     @Test
-    @DisplayName("recovery is complete though another leader has cut the log, and nobody writes")
+    @DisplayName("recovery completes without new writes after another leader has truncated the log")
     void recoveryIsCompleteOnceTheLogIsReplaced() throws Exception {
-        EntryBatch kept = bench.said(1, "kept");
-        bench.notices.tell(new LogRecovered(new LogPosition(1, 40)));
-        bench.committed(kept);
-        bench.settled();
-        assertEquals(List.of("Applied[index=2] [kept]"), bench.signals);
+        EntryBatch kept = harness.entryOf(1, "kept");
+        harness.notices.tell(new LogRecovered(new LogPosition(1, 40)));
+        harness.committed(kept);
+        harness.awaitProcessed();
+        assertEquals(List.of("Applied[index=2] [kept]"), harness.signals);
 
-        bench.committed(bench.said(2, "instead"));
-        bench.settled();
+        harness.committed(harness.entryOf(2, "instead"));
+        harness.awaitProcessed();
 
-        assertEquals("RecoveryCompleted[] [kept instead]", bench.signals.get(2));
+        assertEquals("RecoveryCompleted[] [kept instead]", harness.signals.get(2));
     }
 
     @Test
     void recoveryIsCompleteOnceASnapshotHasReplacedTheLog() {
-        bench.notices.tell(new LogRecovered(new LogPosition(1, 40)));
+        harness.notices.tell(new LogRecovered(new LogPosition(1, 40)));
 
-        bench.notices.tell(new SnapshotRestored(new LogPosition(2, 30), snapshotOf("theirs")));
-        bench.settled();
+        harness.notices.tell(new SnapshotRestored(new LogPosition(2, 30), snapshotOf("theirs")));
+        harness.awaitProcessed();
 
-        assertEquals(List.of("Applied[index=30] [theirs]", "RecoveryCompleted[] [theirs]"), bench.signals);
+        assertEquals(List.of("Applied[index=30] [theirs]", "RecoveryCompleted[] [theirs]"), harness.signals);
     }
 }

@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.replicated.internal.replica.ReplicaBench.PATIENCE;
+import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -35,29 +35,30 @@ import org.uitto.role.internal.RaftNotice;
 import org.uitto.role.internal.RaftNotice.SnapshotEnded;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 
-/** When a replica gives its state away to be stored, and how it takes one over. */
+/** Tests when a replica takes a snapshot, and how it installs one. */
 class ReplicaSnapshotTest {
-    private ReplicaBench bench;
+    private ReplicaHarness harness;
 
     @BeforeEach
     void start() throws Exception {
-        bench = new ReplicaBench(ReplicaBench.settings(1_000, 1_000_000, 10_000, 10_000, 1)); // After every entry.
-        assertEquals(ReplicaBench.SESSION, taken().index());
-        bench.notices.tell(new SnapshotEnded(Optional.empty()));
+        harness =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 10_000, 1)); // After every entry.
+        assertEquals(ReplicaHarness.SESSION, taken().index());
+        harness.notices.tell(new SnapshotEnded(Optional.empty()));
     }
 
     private final Map<SnapshotTaken, ByteString> drafted = new HashMap<>();
 
     @AfterEach
     void stop() {
-        bench.close();
+        harness.close();
     }
 
     private SnapshotTaken taken() {
-        return bench.raft.expectMessageClass(SnapshotTaken.class, PATIENCE);
+        return harness.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT);
     }
 
-    /** A draft gives its bytes once. */
+    /** Caches the bytes, because a draft can be read only once. */
     private ByteString bytesOf(SnapshotTaken taken) {
         return drafted.computeIfAbsent(taken, any -> Drafts.bytesOf(taken.draft()));
     }
@@ -65,89 +66,89 @@ class ReplicaSnapshotTest {
     private List<String> wordsOf(SnapshotTaken taken) throws Exception {
         Input input = new Input(bytesOf(taken).toArray());
         Sessions.read(input);
-        return ((Words.Memory) bench.codec.read(input)).words();
+        return ((Words.Memory) harness.codec.read(input)).words();
     }
 
     private ReplicaStatus status() {
-        TestProbe<ReplicaStatus> asker = bench.kit.createTestProbe();
-        bench.replica.tell(new GetReplicaStatus(asker.getRef()));
-        bench.raft.expectMessageClass(GetStatus.class, PATIENCE).replyTo().tell(Statuses.follower(LogPosition.ZERO));
-        return asker.receiveMessage(PATIENCE);
+        TestProbe<ReplicaStatus> asker = harness.kit.createTestProbe();
+        harness.replica.tell(new GetReplicaStatus(asker.getRef()));
+        harness.raft.expectMessageClass(GetStatus.class, TIMEOUT).replyTo().tell(Statuses.follower(LogPosition.ZERO));
+        return asker.receiveMessage(TIMEOUT);
     }
 
     @Test
-    @DisplayName("D6 D7 what is given away is the whole state at the index that is named, whatever comes meanwhile")
-    void whatIsGivenAwayIsTheStateAtItsIndex() throws Exception {
+    @DisplayName("D6 D7 a snapshot holds exactly the state at its index, despite concurrent commits")
+    void aSnapshotHoldsTheStateAtItsIndex() throws Exception {
         List<String> said = new ArrayList<>();
         int taken = 0;
         while (said.size() < 200) {
             EntryBatch[] entries = new EntryBatch[10];
             for (int i = 0; i < entries.length; i++) {
                 said.add("w" + said.size());
-                entries[i] = bench.said(1, said.get(said.size() - 1));
-                bench.committed(entries[i]);
+                entries[i] = harness.entryOf(1, said.get(said.size() - 1));
+                harness.committed(entries[i]);
             }
             SnapshotTaken snapshot = taken();
-            assertEquals(said.subList(0, (int) (snapshot.index() - ReplicaBench.SESSION)), wordsOf(snapshot));
-            bench.notices.tell(new SnapshotEnded(Optional.empty()));
+            assertEquals(said.subList(0, (int) (snapshot.index() - ReplicaHarness.SESSION)), wordsOf(snapshot));
+            harness.notices.tell(new SnapshotEnded(Optional.empty()));
             taken++;
         }
         assertTrue(taken >= 20);
     }
 
     @Test
-    @DisplayName("D5 D21 one at a time, and the next once the last is stored or was not")
-    void oneAtATime() throws Exception {
-        bench.committed(bench.said(1, "a"));
+    @DisplayName("D5 D21 one snapshot at a time: the next starts once the last has succeeded or failed")
+    void takesOneSnapshotAtATime() throws Exception {
+        harness.committed(harness.entryOf(1, "a"));
         assertEquals(2, taken().index());
-        bench.committed(bench.said(1, "b"));
-        bench.committed(bench.said(1, "c"));
-        bench.assertSilence();
-        bench.raft.expectNoMessage();
+        harness.committed(harness.entryOf(1, "b"));
+        harness.committed(harness.entryOf(1, "c"));
+        harness.assertNoMessages();
+        harness.raft.expectNoMessage();
 
-        bench.notices.tell(new SnapshotEnded(Optional.empty()));
-        bench.committed(bench.said(1, "d"));
+        harness.notices.tell(new SnapshotEnded(Optional.empty()));
+        harness.committed(harness.entryOf(1, "d"));
 
         assertEquals(5, taken().index());
     }
 
-    private SnapshotOutcome asked(ReplicaBench asking, Runnable meanwhile) {
+    private SnapshotOutcome requestSnapshot(ReplicaHarness asking, Runnable meanwhile) {
         TestProbe<SnapshotOutcome> asker = asking.kit.createTestProbe();
         asking.replica.tell(new TakeSnapshot(asker.getRef()));
         meanwhile.run();
-        return asker.receiveMessage(PATIENCE);
+        return asker.receiveMessage(TIMEOUT);
     }
 
     @Test
-    void oneThatIsAskedForIsTakenAtOnceUnlessNothingIsNew() throws Exception {
-        try (ReplicaBench patient =
-                new ReplicaBench(ReplicaBench.settings(1_000, 1_000_000, 10_000, 10_000, 1_000_000))) {
-            patient.committed(patient.said(1, "a"), patient.said(1, "b"));
-            patient.settled();
+    void takesARequestedSnapshotUnlessNothingIsNew() throws Exception {
+        try (ReplicaHarness manual =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 10_000, 1_000_000))) {
+            manual.committed(manual.entryOf(1, "a"), manual.entryOf(1, "b"));
+            manual.awaitProcessed();
 
-            SnapshotOutcome outcome = asked(patient, () -> {
-                SnapshotTaken given = patient.raft.expectMessageClass(SnapshotTaken.class, PATIENCE);
+            SnapshotOutcome outcome = requestSnapshot(manual, () -> {
+                SnapshotTaken given = manual.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT);
                 assertEquals(3, given.index());
-                patient.notices.tell(new SnapshotEnded(Optional.empty()));
+                manual.notices.tell(new SnapshotEnded(Optional.empty()));
             });
 
             assertEquals(new SnapshotOutcome(SnapshotOutcome.Result.TAKEN, 3, Optional.empty()), outcome);
             assertEquals(
                     new SnapshotOutcome(SnapshotOutcome.Result.NOTHING_NEW, 3, Optional.empty()),
-                    asked(patient, () -> {}));
+                    requestSnapshot(manual, () -> {}));
         }
     }
 
     @Test
-    void whoAsksForOneIsToldWhyItWasNotStored() throws Exception {
-        try (ReplicaBench patient =
-                new ReplicaBench(ReplicaBench.settings(1_000, 1_000_000, 10_000, 10_000, 1_000_000))) {
-            patient.committed(patient.said(1, "a"));
-            patient.settled();
+    void reportsWhyARequestedSnapshotFailed() throws Exception {
+        try (ReplicaHarness manual =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 10_000, 1_000_000))) {
+            manual.committed(manual.entryOf(1, "a"));
+            manual.awaitProcessed();
 
-            SnapshotOutcome outcome = asked(patient, () -> {
-                patient.raft.expectMessageClass(SnapshotTaken.class, PATIENCE);
-                patient.notices.tell(new SnapshotEnded(Optional.of("the disk is full")));
+            SnapshotOutcome outcome = requestSnapshot(manual, () -> {
+                manual.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT);
+                manual.notices.tell(new SnapshotEnded(Optional.of("the disk is full")));
             });
 
             assertEquals(
@@ -156,42 +157,43 @@ class ReplicaSnapshotTest {
     }
 
     @Test
-    void oneThatIsAskedForWhileOneIsUnderWayIsRefused() throws Exception {
-        bench.committed(bench.said(1, "a"));
+    void refusesARequestWhileASnapshotIsInProgress() throws Exception {
+        harness.committed(harness.entryOf(1, "a"));
         taken();
 
         assertEquals(
-                new SnapshotOutcome(SnapshotOutcome.Result.UNDER_WAY, 1, Optional.empty()), asked(bench, () -> {}));
+                new SnapshotOutcome(SnapshotOutcome.Result.UNDER_WAY, 1, Optional.empty()),
+                requestSnapshot(harness, () -> {}));
     }
 
     @Test
-    void nobodyWaitsForANodeThatTakesNoPartAnyMore() throws Exception {
-        bench.committed(bench.said(1, "one"));
-        SnapshotTaken underWay = taken();
+    void aHaltedReplicaCancelsAndRefusesSnapshots() throws Exception {
+        harness.committed(harness.entryOf(1, "one"));
+        SnapshotTaken inProgress = taken();
 
-        bench.notices.tell(new RaftNotice.ParticipationEnded("its disk has failed"));
-        bench.committed(bench.said(1, "two"));
+        harness.notices.tell(new RaftNotice.ParticipationEnded("its disk has failed"));
+        harness.committed(harness.entryOf(1, "two"));
         status();
 
-        assertThrows(CancellationException.class, () -> underWay.draft().add(ByteString.fromString("more")));
-        SnapshotOutcome outcome = asked(bench, () -> {});
+        assertThrows(CancellationException.class, () -> inProgress.draft().add(ByteString.fromString("more")));
+        SnapshotOutcome outcome = requestSnapshot(harness, () -> {});
         assertEquals(SnapshotOutcome.Result.FAILED, outcome.result());
         assertTrue(outcome.trouble().orElse("").contains("has stopped participating"), outcome::toString);
     }
 
     @Test
-    @DisplayName("D4 a state that is taken over replaces all, and entries go on behind it")
-    void aStateThatIsTakenOverReplacesAll() throws Exception {
-        bench.committed(bench.said(1, "mine"));
+    @DisplayName("D4 an installed snapshot replaces the state, and later entries are applied to it")
+    void anInstalledSnapshotReplacesTheState() throws Exception {
+        harness.committed(harness.entryOf(1, "mine"));
         taken();
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
-        SnapshotBytes theirs = bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x", "y", "z")));
+        SnapshotBytes theirs = harness.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x", "y", "z")));
 
-        bench.notices.tell(new SnapshotRestored(9, theirs));
-        bench.notices.tell(new SnapshotEnded(Optional.empty())); // Of its own, which nobody has use for any more.
-        bench.committed(
-                new EntryBatch(new LogPosition(2, 10), bench.said(2, "after").payloads()));
+        harness.notices.tell(new SnapshotRestored(9, theirs));
+        harness.notices.tell(new SnapshotEnded(Optional.empty())); // Ends its own snapshot, which is now obsolete.
+        harness.committed(new EntryBatch(
+                new LogPosition(2, 10), harness.entryOf(2, "after").payloads()));
 
         SnapshotTaken snapshot = taken();
         assertEquals(10, snapshot.index());
@@ -199,42 +201,42 @@ class ReplicaSnapshotTest {
         assertEquals(10, status().appliedIndex());
     }
 
-    /** Uitto's first release writes such a snapshot as a follower of a leader that has said how the class of its events looks. */
+    /** Release 0.1 writes such a snapshot when it follows a leader that has recorded the schemas of its events. */
     @Test
-    void eventsCountBehindASnapshotThatSaysNothingOfTheTermInWhichItEnds() throws Exception {
-        bench.committed(bench.said(1, "mine"));
+    void appliesEventsAfterASnapshotWithoutSchemas() throws Exception {
+        harness.committed(harness.entryOf(1, "mine"));
         taken();
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
-        bench.notices.tell(new SnapshotRestored(
-                new LogPosition(2, 9), bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x")))));
-        bench.notices.tell(new SnapshotEnded(Optional.empty()));
+        harness.notices.tell(new SnapshotRestored(
+                new LogPosition(2, 9), harness.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x")))));
+        harness.notices.tell(new SnapshotEnded(Optional.empty()));
 
-        byte[] reply = bench.codec.write(List.of(new Words.Memory(List.of("x", "next"))));
-        bench.committed(new EntryBatch(
+        byte[] reply = harness.codec.write(List.of(new Words.Memory(List.of("x", "next"))));
+        harness.committed(new EntryBatch(
                 new LogPosition(2, 10),
-                bench.said(2, "next", Optional.of(reply)).payloads()));
+                harness.entryOf(2, "next", Optional.of(reply)).payloads()));
 
         SnapshotTaken snapshot = taken();
         assertEquals(List.of("x", "next"), wordsOf(snapshot));
 
-        bench.notices.tell(new SnapshotRestored(new LogPosition(2, 10), new SnapshotBytes.Held(bytesOf(snapshot))));
-        bench.notices.tell(new SnapshotEnded(Optional.empty()));
-        bench.committed(new EntryBatch(
+        harness.notices.tell(new SnapshotRestored(new LogPosition(2, 10), new SnapshotBytes.Held(bytesOf(snapshot))));
+        harness.notices.tell(new SnapshotEnded(Optional.empty()));
+        harness.committed(new EntryBatch(
                 new LogPosition(2, 11),
-                bench.said(2, "last", Optional.of(reply)).payloads()));
+                harness.entryOf(2, "last", Optional.of(reply)).payloads()));
 
         assertEquals(List.of("x", "next", "last"), wordsOf(taken()));
     }
 
     @Test
-    @DisplayName("C26 a state that can't be read ends the node's part in the group, loudly")
-    void aStateThatCantBeReadEndsTheNodesPart() {
-        bench.notices.tell(
+    @DisplayName("C26 an unreadable snapshot halts the replica with an error")
+    void anUnreadableSnapshotHaltsTheReplica() {
+        harness.notices.tell(
                 new SnapshotRestored(9, new SnapshotBytes.Held(ByteString.fromArray(new byte[] {99, 1, 2}))));
 
-        assertTrue(bench.raft
-                .expectMessageClass(org.uitto.role.internal.RaftInput.StateMachineFailed.class, PATIENCE)
+        assertTrue(harness.raft
+                .expectMessageClass(org.uitto.role.internal.RaftInput.StateMachineFailed.class, TIMEOUT)
                 .reason()
                 .contains("The snapshot of the state after index 9"));
     }

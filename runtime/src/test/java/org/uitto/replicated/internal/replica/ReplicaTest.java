@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.replicated.internal.replica.ReplicaBench.PATIENCE;
+import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
 import java.util.List;
 import java.util.Optional;
@@ -45,18 +45,18 @@ import org.uitto.role.internal.RaftNotice.LogRecovered;
 import org.uitto.role.internal.RaftNotice.ParticipationEnded;
 import org.uitto.role.internal.RaftNotice.ReadsReady;
 
-/** What a replica tells whom, and when. */
+/** Tests which messages a replica sends, and when. */
 class ReplicaTest {
-    private ReplicaBench bench;
+    private ReplicaHarness harness;
 
     @BeforeEach
     void start() throws Exception {
-        bench = new ReplicaBench();
+        harness = new ReplicaHarness();
     }
 
     @AfterEach
     void stop() {
-        bench.close();
+        harness.close();
     }
 
     private static Failure failureOf(CommandResult answer) {
@@ -65,376 +65,377 @@ class ReplicaTest {
 
     @Test
     void repliesOnlyOnceTheCommandIsCommitted() {
-        bench.lead(1);
-        long number = bench.locally(bench.say("yes"));
-        EntryBatch entry = bench.proposed();
-        bench.assertSilence();
+        harness.lead(1);
+        long number = harness.sendLocal(harness.say("yes"));
+        EntryBatch entry = harness.proposed();
+        harness.assertNoMessages();
 
-        bench.committed(entry);
+        harness.committed(entry);
 
-        assertEquals("yes", bench.reply());
-        assertEquals(List.of(new Done(number, CommandResult.ANY_ATTEMPT)), bench.answers());
+        assertEquals("yes", harness.reply());
+        assertEquals(List.of(new Done(number, CommandResult.ANY_ATTEMPT)), harness.results());
     }
 
     @Test
-    void handlesAheadAndRepliesInOrder() {
-        bench.lead(1);
-        bench.locally(bench.say("one"), bench.say("two"));
-        bench.locally(bench.say("three"));
-        EntryBatch first = bench.proposed();
-        EntryBatch second = bench.proposed();
-        assertEquals(2, first.payloads().count(), "what came together is proposed together");
+    void pipelinesCommandsAndRepliesInOrder() {
+        harness.lead(1);
+        harness.sendLocal(harness.say("one"), harness.say("two"));
+        harness.sendLocal(harness.say("three"));
+        EntryBatch first = harness.proposed();
+        EntryBatch second = harness.proposed();
+        assertEquals(2, first.payloads().count(), "commands of one batch are proposed together");
 
-        bench.committed(first.upTo(first.firstIndex()));
-        assertEquals("one", bench.reply());
-        bench.assertSilenceAfterAnswers(1);
-        bench.committed(first.from(first.lastIndex()), second);
+        harness.committed(first.upTo(first.firstIndex()));
+        assertEquals("one", harness.reply());
+        harness.assertNoMessagesAfterResults(1);
+        harness.committed(first.from(first.lastIndex()), second);
 
-        assertEquals("one two", bench.reply());
-        assertEquals("one two three", bench.reply());
+        assertEquals("one two", harness.reply());
+        assertEquals("one two three", harness.reply());
     }
 
     @Test
     void aReadWaitsForItsConfirmation() {
-        bench.lead(1);
-        bench.locally(bench.recall());
-        ConfirmReads confirm = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
+        harness.lead(1);
+        harness.sendLocal(harness.recall());
+        ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
         assertEquals(1, confirm.term());
-        bench.assertSilence();
+        harness.assertNoMessages();
 
-        bench.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+        harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
 
-        assertEquals("", bench.reply());
+        assertEquals("", harness.reply());
     }
 
     @Test
-    void aReadWaitsForWhatItSaw() {
-        bench.lead(1);
-        bench.locally(bench.say("yes"), bench.recall());
-        EntryBatch entry = bench.proposed();
-        ConfirmReads confirm = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
+    void aReadWaitsUntilTheStateItSawIsCommitted() {
+        harness.lead(1);
+        harness.sendLocal(harness.say("yes"), harness.recall());
+        EntryBatch entry = harness.proposed();
+        ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
 
-        bench.notices.tell(new ReadsReady(List.of(confirm.ticket())));
-        bench.assertSilence();
-        bench.committed(entry);
+        harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+        harness.assertNoMessages();
+        harness.committed(entry);
 
-        assertEquals("yes", bench.reply());
-        assertEquals("yes", bench.reply());
+        assertEquals("yes", harness.reply());
+        assertEquals("yes", harness.reply());
     }
 
     @Test
-    void aWriteBehindAReadKeepsItsPlace() {
-        bench.lead(1);
-        bench.locally(bench.recall(), bench.say("late"));
-        EntryBatch entry = bench.proposed();
-        ConfirmReads confirm = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
+    void aWriteIsAnsweredAfterAnEarlierRead() {
+        harness.lead(1);
+        harness.sendLocal(harness.recall(), harness.say("late"));
+        EntryBatch entry = harness.proposed();
+        ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
 
-        bench.committed(entry);
-        bench.assertSilence();
-        bench.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+        harness.committed(entry);
+        harness.assertNoMessages();
+        harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
 
-        assertEquals("", bench.reply());
-        assertEquals("late", bench.reply());
+        assertEquals("", harness.reply());
+        assertEquals("late", harness.reply());
     }
 
     @Test
     void readsOfOneMessageShareATicketAndLaterOnesHaveLaterTickets() {
-        bench.lead(1);
-        bench.locally(bench.recall(), bench.recall());
-        ConfirmReads first = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
-        bench.locally(bench.recall());
-        ConfirmReads second = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
+        harness.lead(1);
+        harness.sendLocal(harness.recall(), harness.recall());
+        ConfirmReads first = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
+        harness.sendLocal(harness.recall());
+        ConfirmReads second = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
         assertTrue(second.ticket() > first.ticket());
 
-        bench.notices.tell(new ReadsReady(List.of(first.ticket())));
-        bench.reply();
-        bench.reply();
-        bench.assertSilenceAfterAnswers(1);
-        bench.notices.tell(new ReadsReady(List.of(second.ticket())));
-        bench.reply();
+        harness.notices.tell(new ReadsReady(List.of(first.ticket())));
+        harness.reply();
+        harness.reply();
+        harness.assertNoMessagesAfterResults(1);
+        harness.notices.tell(new ReadsReady(List.of(second.ticket())));
+        harness.reply();
     }
 
     @Test
     @DisplayName(
-            "C21 C20 of what waits when leadership ends, writes are for the next leader to tell and reads to handle")
-    void whatWaitsWhenLeadershipEndsIsAnsweredOnce() {
-        bench.lead(1);
-        long number = bench.locally(bench.say("one"), bench.recall(), bench.say("two"));
-        bench.proposed();
-        bench.settled();
+            "C21 C20 when leadership is lost, pending writes fail with LEADERSHIP_LOST and pending reads with NOT_LEADER")
+    void failsEachPendingCommandOnceWhenLeadershipIsLost() {
+        harness.lead(1);
+        long number = harness.sendLocal(harness.say("one"), harness.recall(), harness.say("two"));
+        harness.proposed();
+        harness.awaitProcessed();
 
-        bench.loseLeadership();
+        harness.loseLeadership();
 
-        List<CommandResult> answers = bench.answers();
+        List<CommandResult> answers = harness.results();
         assertEquals(
                 List.of(Failure.LEADERSHIP_LOST, Failure.NOT_LEADER, Failure.LEADERSHIP_LOST),
                 answers.stream().map(ReplicaTest::failureOf).toList());
         assertEquals(
                 List.of(number, number + 1, number + 2),
                 answers.stream().map(CommandResult::number).toList());
-        bench.assertSilence();
+        harness.assertNoMessages();
     }
 
     @Test
-    @DisplayName(
-            "C21 what a lost leadership proposed may be committed even so, and is then applied, and not replied to")
-    void whatALostLeadershipProposedMayBeCommitted() {
-        bench.lead(1);
-        bench.locally(bench.say("kept"), bench.say("dropped"));
-        EntryBatch entries = bench.proposed();
-        bench.loseLeadership();
-        bench.answers();
+    @DisplayName("C21 a deposed leader's proposal may still be committed, and is then applied without a reply")
+    void aDeposedLeadersProposalMayStillBeCommitted() {
+        harness.lead(1);
+        harness.sendLocal(harness.say("kept"), harness.say("dropped"));
+        EntryBatch entries = harness.proposed();
+        harness.loseLeadership();
+        harness.results();
 
-        bench.committed(entries.upTo(entries.firstIndex()));
-        bench.assertSilence();
-        bench.lead(3).locally(bench.recall());
-        ConfirmReads confirm = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
-        bench.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+        harness.committed(entries.upTo(entries.firstIndex()));
+        harness.assertNoMessages();
+        harness.lead(3).sendLocal(harness.recall());
+        ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
+        harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
 
-        assertEquals("kept", bench.reply());
+        assertEquals("kept", harness.reply());
     }
 
     @Test
-    void aNewLeaderHandlesOnTheStateWithAllOfItsLog() throws Exception {
-        bench.committed(bench.said(1, "committed"));
-        EntryBatch uncommitted = bench.said(1, "uncommitted");
-        bench.notices.tell(new LeadershipGained(2, List.of(uncommitted)));
-        bench.term = 2;
-        bench.locally(bench.recall());
+    void aNewLeaderUsesTheStateOfItsWholeLog() throws Exception {
+        harness.committed(harness.entryOf(1, "committed"));
+        EntryBatch uncommitted = harness.entryOf(1, "uncommitted");
+        harness.notices.tell(new LeadershipGained(2, List.of(uncommitted)));
+        harness.term = 2;
+        harness.sendLocal(harness.recall());
 
-        bench.committed(uncommitted);
-        ConfirmReads confirm = bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
-        bench.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+        harness.committed(uncommitted);
+        ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
+        harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
 
-        assertEquals("committed uncommitted", bench.reply());
+        assertEquals("committed uncommitted", harness.reply());
     }
 
     @Test
-    @DisplayName("F14 a command that is sent again takes effect once and gets its first reply")
-    void aCommandThatIsSentAgainGetsItsFirstReply() throws Exception {
-        bench.lead(1);
-        long number = bench.fromAfar(bench.say("one"));
-        EntryBatch entry = bench.proposed();
-        bench.committed(entry);
-        List<CommandResult> answers = bench.answers();
+    @DisplayName("F14 a retried command takes effect once and gets its original reply")
+    void aRetriedCommandGetsItsOriginalReply() throws Exception {
+        harness.lead(1);
+        long number = harness.sendRemote(harness.say("one"));
+        EntryBatch entry = harness.proposed();
+        harness.committed(entry);
+        List<CommandResult> answers = harness.results();
 
-        bench.fromAfar(bench.say("two"));
-        bench.committed(bench.proposed());
-        bench.answers();
-        bench.again(number, bench.say("one"));
+        harness.sendRemote(harness.say("two"));
+        harness.committed(harness.proposed());
+        harness.results();
+        harness.resend(number, harness.say("one"));
 
-        assertEquals(answers, bench.answers());
-        bench.assertSilence();
-        bench.raft.expectNoMessage();
+        assertEquals(answers, harness.results());
+        harness.assertNoMessages();
+        harness.raft.expectNoMessage();
     }
 
     @Test
-    @DisplayName("F14 a command that is sent again while it is being replicated is not handled again")
-    void aCommandThatIsSentAgainWhileItIsReplicatedIsNotHandledAgain() throws Exception {
-        bench.lead(1);
-        long number = bench.fromAfar(bench.say("one"));
-        EntryBatch entry = bench.proposed();
+    @DisplayName("F14 a command that is retried while it is being replicated is not handled again")
+    void deduplicatesARetryOfAnUncommittedCommand() throws Exception {
+        harness.lead(1);
+        long number = harness.sendRemote(harness.say("one"));
+        EntryBatch entry = harness.proposed();
 
-        bench.again(number, bench.say("one"));
-        bench.settled();
-        bench.raft.expectNoMessage();
-        bench.committed(entry);
+        harness.resend(number, harness.say("one"));
+        harness.awaitProcessed();
+        harness.raft.expectNoMessage();
+        harness.committed(entry);
 
-        assertEquals(number, bench.answers().get(0).number());
-        bench.assertSilence();
+        assertEquals(number, harness.results().get(0).number());
+        harness.assertNoMessages();
     }
 
     @Test
-    @DisplayName("F14 C19 a command that an earlier leader has left in the log is answered once it is committed")
+    @DisplayName("F14 C19 a command that an earlier leader left in the log gets its reply once it is committed")
     void aCommandOfAnEarlierLeaderIsAnsweredOnceItIsCommitted() throws Exception {
-        bench.lead(1);
-        long number = bench.fromAfar(bench.say("one"));
-        EntryBatch entry = bench.proposed();
-        bench.loseLeadership();
-        bench.answers();
-        bench.notices.tell(new LeadershipGained(3, List.of(entry)));
-        bench.term = 3;
+        harness.lead(1);
+        long number = harness.sendRemote(harness.say("one"));
+        EntryBatch entry = harness.proposed();
+        harness.loseLeadership();
+        harness.results();
+        harness.notices.tell(new LeadershipGained(3, List.of(entry)));
+        harness.term = 3;
 
-        bench.again(number, bench.say("one"));
-        bench.assertSilence();
-        bench.raft.expectNoMessage();
-        bench.committed(entry);
+        harness.resend(number, harness.say("one"));
+        harness.assertNoMessages();
+        harness.raft.expectNoMessage();
+        harness.committed(entry);
 
-        Replied replied = assertInstanceOf(Replied.class, bench.answers().get(0));
+        Replied replied = assertInstanceOf(Replied.class, harness.results().get(0));
         assertEquals(number, replied.number());
         assertEquals(CommandResult.ANY_ATTEMPT, replied.attempt());
     }
 
     @Test
-    void aCommandThatNobodyHasHandledIsHandledWhenItIsSentAgain() throws Exception {
-        bench.lead(1);
-        long number = bench.fromAfar(bench.recall());
-        bench.raft.expectMessageClass(ConfirmReads.class, PATIENCE);
-        bench.loseLeadership();
-        bench.answers();
-        bench.lead(3);
+    void handlesARetryOfAnUnhandledCommand() throws Exception {
+        harness.lead(1);
+        long number = harness.sendRemote(harness.recall());
+        harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
+        harness.loseLeadership();
+        harness.results();
+        harness.lead(3);
 
-        bench.again(number, bench.say("one"));
-        bench.committed(bench.proposed());
+        harness.resend(number, harness.say("one"));
+        harness.committed(harness.proposed());
 
-        assertInstanceOf(Replied.class, bench.answers().get(0));
+        assertInstanceOf(Replied.class, harness.results().get(0));
     }
 
     @Test
-    void aMessageThatComesLateIsNotHandled() throws Exception {
-        bench.lead(1);
-        bench.fromAfar(bench.say("one"));
-        bench.committed(bench.proposed());
-        bench.answers();
+    void ignoresAnOvertakenBatch() throws Exception {
+        harness.lead(1);
+        harness.sendRemote(harness.say("one"));
+        harness.committed(harness.proposed());
+        harness.results();
 
-        bench.late(bench.say("late"));
+        harness.sendStale(harness.say("late"));
 
-        bench.assertSilence();
-        bench.raft.expectNoMessage();
+        harness.assertNoMessages();
+        harness.raft.expectNoMessage();
     }
 
     @Test
     void aMessageForAnotherTermIsRefused() throws Exception {
-        bench.lead(2);
-        bench.term = 1;
+        harness.lead(2);
+        harness.term = 1;
 
-        bench.fromAfar(bench.say("one"));
+        harness.sendRemote(harness.say("one"));
 
-        assertEquals(Failure.NOT_LEADER, failureOf(bench.answers().get(0)));
-        assertEquals(new LeaderInfo(2, Optional.of("a:1"), ReplicaBench.MEMBERS), bench.proxy.receiveMessage(PATIENCE));
+        assertEquals(Failure.NOT_LEADER, failureOf(harness.results().get(0)));
+        assertEquals(
+                new LeaderInfo(2, Optional.of("a:1"), ReplicaHarness.MEMBERS), harness.proxy.receiveMessage(TIMEOUT));
     }
 
     @Test
     void commandsOfAnUnknownSessionAreNotHandled() throws Exception {
-        bench.lead(1);
+        harness.lead(1);
 
-        bench.inSession(77, bench.say("one"));
+        harness.inSession(77, harness.say("one"));
 
-        assertEquals(new SessionUnknown(1), bench.proxy.receiveMessage(PATIENCE));
-        bench.assertSilence();
-        bench.raft.expectNoMessage();
+        assertEquals(new SessionUnknown(1), harness.proxy.receiveMessage(TIMEOUT));
+        harness.assertNoMessages();
+        harness.raft.expectNoMessage();
     }
 
     @Test
     void aSessionBeginsOnceItsEntryIsCommitted() {
-        bench.lead(1);
-        bench.replica.tell(new OpenSession(bench.proxy.getRef()));
-        EntryBatch entry = bench.proposed();
-        bench.assertSilence();
+        harness.lead(1);
+        harness.replica.tell(new OpenSession(harness.proxy.getRef()));
+        EntryBatch entry = harness.proposed();
+        harness.assertNoMessages();
 
-        bench.committed(entry);
+        harness.committed(entry);
 
-        assertEquals(new SessionOpened(entry.firstIndex()), bench.proxy.receiveMessage(PATIENCE));
+        assertEquals(new SessionOpened(entry.firstIndex()), harness.proxy.receiveMessage(TIMEOUT));
     }
 
     @Test
-    void aReplicaThatDoesNotLeadRefusesEachCommandAndSaysWhoLeads() {
-        bench.notices.tell(new LeaderChanged(4, Optional.of(new NodeId("c"))));
+    void aFollowerRefusesCommandsAndNamesTheLeader() {
+        harness.notices.tell(new LeaderChanged(4, Optional.of(new NodeId("c"))));
 
-        long number = bench.locally(bench.say("one"), bench.recall());
+        long number = harness.sendLocal(harness.say("one"), harness.recall());
 
-        List<CommandResult> answers = bench.answers();
+        List<CommandResult> answers = harness.results();
         assertEquals(
                 List.of(number, number + 1),
                 answers.stream().map(CommandResult::number).toList());
         assertTrue(answers.stream().allMatch(answer -> failureOf(answer) == Failure.NOT_LEADER));
-        assertEquals(new LeaderInfo(4, Optional.of("c:1"), ReplicaBench.MEMBERS), bench.proxy.receiveMessage(PATIENCE));
+        assertEquals(
+                new LeaderInfo(4, Optional.of("c:1"), ReplicaHarness.MEMBERS), harness.proxy.receiveMessage(TIMEOUT));
     }
 
     @Test
-    void saysWhoLeads() {
-        assertEquals(new LeaderInfo(0, Optional.empty(), ReplicaBench.MEMBERS), bench.settled());
-        bench.lead(3);
-        assertEquals(new LeaderInfo(3, Optional.of("a:1"), ReplicaBench.MEMBERS), bench.settled());
-        bench.loseLeadership();
-        assertEquals(new LeaderInfo(4, Optional.of("b:1"), ReplicaBench.MEMBERS), bench.settled());
-        bench.notices.tell(new LeaderChanged(5, Optional.empty()));
-        assertEquals(new LeaderInfo(5, Optional.empty(), ReplicaBench.MEMBERS), bench.settled());
+    void reportsTheCurrentLeader() {
+        assertEquals(new LeaderInfo(0, Optional.empty(), ReplicaHarness.MEMBERS), harness.awaitProcessed());
+        harness.lead(3);
+        assertEquals(new LeaderInfo(3, Optional.of("a:1"), ReplicaHarness.MEMBERS), harness.awaitProcessed());
+        harness.loseLeadership();
+        assertEquals(new LeaderInfo(4, Optional.of("b:1"), ReplicaHarness.MEMBERS), harness.awaitProcessed());
+        harness.notices.tell(new LeaderChanged(5, Optional.empty()));
+        assertEquals(new LeaderInfo(5, Optional.empty(), ReplicaHarness.MEMBERS), harness.awaitProcessed());
     }
 
     @Test
-    void whoHasAskedHearsOfTheNextLeaderToo() {
-        TestProbe<ProxyInput> proxy = bench.kit.createTestProbe();
-        bench.replica.tell(new ReplicaInput.GetLeader(proxy.getRef()));
-        proxy.expectMessage(PATIENCE, new LeaderInfo(0, Optional.empty(), ReplicaBench.MEMBERS));
+    void notifiesAnAskerOfTheNextLeader() {
+        TestProbe<ProxyInput> proxy = harness.kit.createTestProbe();
+        harness.replica.tell(new ReplicaInput.GetLeader(proxy.getRef()));
+        proxy.expectMessage(TIMEOUT, new LeaderInfo(0, Optional.empty(), ReplicaHarness.MEMBERS));
 
-        bench.notices.tell(new LeaderChanged(4, Optional.empty()));
-        bench.notices.tell(new LeaderChanged(4, Optional.of(new NodeId("c"))));
+        harness.notices.tell(new LeaderChanged(4, Optional.empty()));
+        harness.notices.tell(new LeaderChanged(4, Optional.of(new NodeId("c"))));
 
-        proxy.expectMessage(PATIENCE, new LeaderInfo(4, Optional.of("c:1"), ReplicaBench.MEMBERS));
+        proxy.expectMessage(TIMEOUT, new LeaderInfo(4, Optional.of("c:1"), ReplicaHarness.MEMBERS));
     }
 
     @Test
-    void whoHasAskedHearsThatThisNodeLeads() {
-        TestProbe<ProxyInput> proxy = bench.kit.createTestProbe();
-        bench.replica.tell(new ReplicaInput.GetLeader(proxy.getRef()));
-        proxy.expectMessageClass(LeaderInfo.class, PATIENCE);
+    void notifiesAnAskerWhenItBecomesLeader() {
+        TestProbe<ProxyInput> proxy = harness.kit.createTestProbe();
+        harness.replica.tell(new ReplicaInput.GetLeader(proxy.getRef()));
+        proxy.expectMessageClass(LeaderInfo.class, TIMEOUT);
 
-        bench.lead(3);
+        harness.lead(3);
 
-        proxy.expectMessage(PATIENCE, new LeaderInfo(3, Optional.of("a:1"), ReplicaBench.MEMBERS));
+        proxy.expectMessage(TIMEOUT, new LeaderInfo(3, Optional.of("a:1"), ReplicaHarness.MEMBERS));
     }
 
     @Test
-    void whoAskedForAChangeOfMembersHearsWhetherItWasBegun() {
-        TestProbe<MembershipOutcome> first = bench.kit.createTestProbe();
-        TestProbe<MembershipOutcome> second = bench.kit.createTestProbe();
+    void reportsWhetherAMembershipChangeStarted() {
+        TestProbe<MembershipOutcome> first = harness.kit.createTestProbe();
+        TestProbe<MembershipOutcome> second = harness.kit.createTestProbe();
         MembershipChange change = MembershipChange.NONE.removing(new NodeId("c"));
-        bench.replica.tell(new ReplicaInput.ChangeMembers(change, first.getRef()));
-        bench.replica.tell(new ReplicaInput.ChangeMembers(change, second.getRef()));
-        RaftInput.ChangeMembers begun = bench.raft.expectMessageClass(RaftInput.ChangeMembers.class, PATIENCE);
-        RaftInput.ChangeMembers refused = bench.raft.expectMessageClass(RaftInput.ChangeMembers.class, PATIENCE);
+        harness.replica.tell(new ReplicaInput.ChangeMembers(change, first.getRef()));
+        harness.replica.tell(new ReplicaInput.ChangeMembers(change, second.getRef()));
+        RaftInput.ChangeMembers begun = harness.raft.expectMessageClass(RaftInput.ChangeMembers.class, TIMEOUT);
+        RaftInput.ChangeMembers refused = harness.raft.expectMessageClass(RaftInput.ChangeMembers.class, TIMEOUT);
 
         begun.answer().accept(new ChangeReply.Begun(Set.of(new NodeId("a"), new NodeId("b"))));
         refused.answer().accept(new ChangeReply.Refused(true, "Not now."));
 
         assertEquals(change, begun.change());
-        assertEquals(Result.UNDER_WAY, first.receiveMessage(PATIENCE).result());
-        assertEquals(MembershipOutcome.of(Result.BUSY, "Not now."), second.receiveMessage(PATIENCE));
+        assertEquals(Result.UNDER_WAY, first.receiveMessage(TIMEOUT).result());
+        assertEquals(MembershipOutcome.of(Result.BUSY, "Not now."), second.receiveMessage(TIMEOUT));
     }
 
     @Test
-    @DisplayName("C26 a committed event that can't be applied ends the node's part in the group, loudly")
-    void aCommittedEventThatCantBeAppliedEndsTheNodesPart() throws Exception {
-        bench.lead(1);
-        long number = bench.locally(bench.say("one"));
-        bench.proposed();
-        bench.settled();
+    @DisplayName("C26 a committed event that cannot be applied halts the replica with an error")
+    void anEventThatCannotBeAppliedHaltsTheReplica() throws Exception {
+        harness.lead(1);
+        long number = harness.sendLocal(harness.say("one"));
+        harness.proposed();
+        harness.awaitProcessed();
 
-        bench.committed(bench.said(9, "unspeakable"));
+        harness.committed(harness.entryOf(9, "unspeakable"));
 
-        StateMachineFailed failed = bench.raft.expectMessageClass(StateMachineFailed.class, PATIENCE);
+        StateMachineFailed failed = harness.raft.expectMessageClass(StateMachineFailed.class, TIMEOUT);
         assertTrue(failed.reason().contains("9/4..4"), failed.reason());
         assertTrue(failed.reason().contains("that word can't be said"), failed.reason());
-        CommandResult answer = bench.answers().get(0);
+        CommandResult answer = harness.results().get(0);
         assertEquals(number, answer.number());
         assertEquals(Failure.LEADERSHIP_LOST, failureOf(answer));
     }
 
     @Test
-    void aNodeThatTakesNoPartAnyMoreAnswersWhoeverWaits() {
-        bench.lead(1);
-        bench.locally(bench.say("one"));
-        bench.proposed();
+    void aHaltedReplicaFailsPendingCommands() {
+        harness.lead(1);
+        harness.sendLocal(harness.say("one"));
+        harness.proposed();
 
-        bench.notices.tell(new ParticipationEnded("the disk is gone"));
+        harness.notices.tell(new ParticipationEnded("the disk is gone"));
 
-        assertEquals(Failure.LEADERSHIP_LOST, failureOf(bench.answers().get(0)));
-        assertEquals(Optional.empty(), bench.settled().contact());
+        assertEquals(Failure.LEADERSHIP_LOST, failureOf(harness.results().get(0)));
+        assertEquals(Optional.empty(), harness.awaitProcessed().contact());
     }
 
     @Test
-    void tellsItsSignalsWithTheCommittedState() throws Exception {
-        bench.notices.tell(new LogRecovered(3));
-        bench.committed(bench.said(1, "one"));
-        bench.settled();
-        assertEquals(List.of("Applied[index=2] [one]"), bench.signals);
+    void deliversSignalsWithTheCommittedState() throws Exception {
+        harness.notices.tell(new LogRecovered(3));
+        harness.committed(harness.entryOf(1, "one"));
+        harness.awaitProcessed();
+        assertEquals(List.of("Applied[index=2] [one]"), harness.signals);
 
-        bench.committed(bench.said(1, "two"));
-        bench.lead(2);
-        bench.locally(bench.say("three"));
-        bench.loseLeadership();
-        bench.settled();
+        harness.committed(harness.entryOf(1, "two"));
+        harness.lead(2);
+        harness.sendLocal(harness.say("three"));
+        harness.loseLeadership();
+        harness.awaitProcessed();
 
         assertEquals(
                 List.of(
@@ -443,46 +444,46 @@ class ReplicaTest {
                         "RecoveryCompleted[] [one two]",
                         "LeadershipGained[term=2] [one two]",
                         "LeadershipLost[term=2] [one two]"),
-                bench.signals);
+                harness.signals);
     }
 
     @Test
-    void whatIsRecoveredBeforeItIsKnownIsRecoveredAtOnce() {
-        bench.notices.tell(new LogRecovered(0));
-        bench.settled();
+    void completesRecoveryImmediatelyIfTheLogIsAlreadyApplied() {
+        harness.notices.tell(new LogRecovered(0));
+        harness.awaitProcessed();
 
-        assertEquals(List.of("RecoveryCompleted[] []"), bench.signals);
+        assertEquals(List.of("RecoveryCompleted[] []"), harness.signals);
     }
 
     @Test
-    void answersForItsStatusToAllWhoAsked() throws Exception {
-        bench.committed(bench.said(1, "one"));
-        TestProbe<ReplicaStatus> one = bench.kit.createTestProbe();
-        TestProbe<ReplicaStatus> other = bench.kit.createTestProbe();
-        bench.replica.tell(new GetReplicaStatus(one.getRef()));
-        bench.replica.tell(new GetReplicaStatus(other.getRef()));
+    void repliesToEveryStatusRequest() throws Exception {
+        harness.committed(harness.entryOf(1, "one"));
+        TestProbe<ReplicaStatus> one = harness.kit.createTestProbe();
+        TestProbe<ReplicaStatus> other = harness.kit.createTestProbe();
+        harness.replica.tell(new GetReplicaStatus(one.getRef()));
+        harness.replica.tell(new GetReplicaStatus(other.getRef()));
         GroupStatus group = Statuses.follower(new LogPosition(1, 1));
 
-        GetStatus question = bench.raft.expectMessageClass(GetStatus.class, PATIENCE);
+        GetStatus question = harness.raft.expectMessageClass(GetStatus.class, TIMEOUT);
         question.replyTo().tell(group);
 
-        ReplicaStatus status = one.receiveMessage(PATIENCE);
+        ReplicaStatus status = one.receiveMessage(TIMEOUT);
         assertEquals(group, status.group());
         assertEquals(2, status.appliedIndex());
         assertEquals(1, status.sessionCount());
         assertEquals(8, status.stateDigest().length());
-        assertEquals(status, other.receiveMessage(PATIENCE));
+        assertEquals(status, other.receiveMessage(TIMEOUT));
     }
 
     @Test
-    void theStateIsDigestedOnlyForThoseWhoAskForIt() throws Exception {
-        bench.committed(bench.said(1, "one"));
-        TestProbe<ReplicaStatus> asker = bench.kit.createTestProbe();
-        bench.replica.tell(new GetReplicaStatus(asker.getRef(), false));
+    void computesTheStateDigestOnlyOnRequest() throws Exception {
+        harness.committed(harness.entryOf(1, "one"));
+        TestProbe<ReplicaStatus> asker = harness.kit.createTestProbe();
+        harness.replica.tell(new GetReplicaStatus(asker.getRef(), false));
         GroupStatus group = Statuses.follower(new LogPosition(1, 1));
 
-        bench.raft.expectMessageClass(GetStatus.class, PATIENCE).replyTo().tell(group);
+        harness.raft.expectMessageClass(GetStatus.class, TIMEOUT).replyTo().tell(group);
 
-        assertEquals(new ReplicaStatus(group, 2, false, 1, ""), asker.receiveMessage(PATIENCE));
+        assertEquals(new ReplicaStatus(group, 2, false, 1, ""), asker.receiveMessage(TIMEOUT));
     }
 }

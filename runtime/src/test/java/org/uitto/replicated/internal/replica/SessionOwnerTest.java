@@ -1,7 +1,7 @@
 package org.uitto.replicated.internal.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.uitto.replicated.internal.replica.ReplicaBench.PATIENCE;
+import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -19,55 +19,55 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 
 /** A proxy from another history sends commands under a session id that this history has given to another proxy. */
 class SessionOwnerTest {
-    private final ReplicaBench bench = new ReplicaBench();
-    private final TestProbe<ProxyInput> owner = bench.kit.createTestProbe();
-    private final TestProbe<ProxyInput> other = bench.kit.createTestProbe();
+    private final ReplicaHarness harness = new ReplicaHarness();
+    private final TestProbe<ProxyInput> owner = harness.kit.createTestProbe();
+    private final TestProbe<ProxyInput> other = harness.kit.createTestProbe();
 
     SessionOwnerTest() throws Exception {
-        bench.lead(2);
+        harness.lead(2);
     }
 
     @AfterEach
     void close() {
-        bench.close();
+        harness.close();
     }
 
     private void send(TestProbe<ProxyInput> proxy, long session, long attempt, boolean again) {
-        BatchHeader sending = new BatchHeader(session, bench.term, attempt, 1, 1, again);
-        bench.replica.tell(new CommandBatch(proxy.getRef(), sending, new LocalCommands(List.of(bench.say("word")))));
+        BatchHeader header = new BatchHeader(session, harness.term, attempt, 1, 1, again);
+        harness.replica.tell(new CommandBatch(proxy.getRef(), header, new LocalCommands(List.of(harness.say("word")))));
     }
 
     private void assertRefused(long session, long attempt, boolean again) {
         send(other, session, attempt, again);
-        assertEquals(new SessionUnknown(attempt), other.receiveMessage(PATIENCE));
+        assertEquals(new SessionUnknown(attempt), other.receiveMessage(TIMEOUT));
     }
 
     @Test
     void neverGetsTheOwnersReplyUnderAnyLeader() {
-        bench.replica.tell(new OpenSession(owner.getRef()));
-        bench.committed(bench.proposed());
-        long session = owner.expectMessageClass(SessionOpened.class, PATIENCE).session();
+        harness.replica.tell(new OpenSession(owner.getRef()));
+        harness.committed(harness.proposed());
+        long session = owner.expectMessageClass(SessionOpened.class, TIMEOUT).session();
         assertRefused(session, 5, false);
         send(owner, session, 1, false);
-        bench.committed(bench.proposed());
-        owner.expectMessageClass(CommandResults.class, PATIENCE);
+        harness.committed(harness.proposed());
+        owner.expectMessageClass(CommandResults.class, TIMEOUT);
 
         assertRefused(session, 6, true);
-        bench.loseLeadership();
-        bench.lead(4);
+        harness.loseLeadership();
+        harness.lead(4);
         assertRefused(session, 7, true);
     }
 
     @Test
     void cannotPutADuplicateIntoASessionWithoutARecordedOwner() {
-        send(owner, ReplicaBench.SESSION, 1, false);
-        EntryBatch first = bench.proposed();
-        assertRefused(ReplicaBench.SESSION, 2, false);
-        bench.committed(first);
+        send(owner, ReplicaHarness.SESSION, 1, false);
+        EntryBatch first = harness.proposed();
+        assertRefused(ReplicaHarness.SESSION, 2, false);
+        harness.committed(first);
 
-        bench.loseLeadership();
-        bench.lead(4);
+        harness.loseLeadership();
+        harness.lead(4);
 
-        assertRefused(ReplicaBench.SESSION, 3, false);
+        assertRefused(ReplicaHarness.SESSION, 3, false);
     }
 }

@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.replicated.internal.replica.ReplicaBench.PATIENCE;
+import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
 import com.esotericsoftware.kryo.io.Output;
 import java.time.Duration;
@@ -53,129 +53,129 @@ import org.uitto.role.internal.RaftNotice.SnapshotInUse;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 import org.uitto.role.internal.RaftNotice.StateReplaced;
 
-/** What a replica does once it is told that its state is not the majority's, and for others that are told so. */
+/** Tests how a replica repairs its diverged state, and how it helps other replicas repair theirs. */
 class StateRepairTest {
     private static final Participant HERE = new Participant(new NodeId("a"), "a:1~1");
     private static final Participant OTHER = new Participant(new NodeId("b"), "b:1~5");
 
-    private record Told(String contact, ReplicaInput message) {}
+    private record Sent(String contact, ReplicaInput message) {}
 
-    private final BlockingQueue<Told> told = new LinkedBlockingQueue<>();
-    private ReplicaBench bench;
+    private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
+    private ReplicaHarness harness;
 
     @BeforeEach
     void start() throws Exception {
         ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), () -> 0);
         ConsistencyCheckSetup comparing = new ConsistencyCheckSetup(
-                new GroupId("words"), HERE.contact(), (to, message) -> told.add(new Told(to, message)), budget);
-        bench = new ReplicaBench(ReplicaBench.ROOMY, comparing);
-        bench.committed(bench.said(1, "wrong"));
+                new GroupId("words"), HERE.contact(), (to, message) -> sent.add(new Sent(to, message)), budget);
+        harness = new ReplicaHarness(ReplicaHarness.DEFAULT_SETTINGS, comparing);
+        harness.committed(harness.entryOf(1, "wrong"));
     }
 
     @AfterEach
     void stop() {
-        bench.close();
+        harness.close();
     }
 
     private static SnapshotInfo snapshotAt(long index) {
         return new SnapshotInfo(new LogPosition(1, index), Configuration.of(List.of(HERE.node(), OTHER.node())), 10, 7);
     }
 
-    private void differs(long index) {
-        bench.replica.tell(new Comparison(new ComparisonResult(index, Verdict.DIFFERS, List.of(OTHER))));
+    private void reportDivergence(long index) {
+        harness.replica.tell(new Comparison(new ComparisonResult(index, Verdict.DIFFERS, List.of(OTHER))));
     }
 
-    private void assertTold(ComparisonMessage message) throws InterruptedException {
+    private void assertSent(ComparisonMessage message) throws InterruptedException {
         assertEquals(
-                new Told(OTHER.contact(), new Comparison(message)), told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                new Sent(OTHER.contact(), new Comparison(message)), sent.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
 
-    /** The state is what the others have said, after the same index. */
+    /** Replaces the state with the majority's state at the same index. */
     private void replacedBy(String right) throws Exception {
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
         SnapshotRestored restored = new SnapshotRestored(
-                new LogPosition(1, 1), bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of())));
+                new LogPosition(1, 1), harness.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of())));
         EntryBatch entry =
-                new EntryBatch(new LogPosition(1, 2), bench.said(1, right).payloads());
-        bench.notices.tell(new StateReplaced(restored, List.of(entry)));
+                new EntryBatch(new LogPosition(1, 2), harness.entryOf(1, right).payloads());
+        harness.notices.tell(new StateReplaced(restored, List.of(entry)));
     }
 
     private Optional<String> trouble() {
-        TestProbe<ReplicaStatus> asker = bench.kit.createTestProbe();
-        bench.replica.tell(new GetReplicaStatus(asker.getRef(), false));
-        bench.raft.expectMessageClass(GetStatus.class, PATIENCE).replyTo().tell(Statuses.follower(LogPosition.ZERO));
-        return asker.receiveMessage(PATIENCE).group().trouble();
+        TestProbe<ReplicaStatus> asker = harness.kit.createTestProbe();
+        harness.replica.tell(new GetReplicaStatus(asker.getRef(), false));
+        harness.raft.expectMessageClass(GetStatus.class, TIMEOUT).replyTo().tell(Statuses.follower(LogPosition.ZERO));
+        return asker.receiveMessage(TIMEOUT).group().trouble();
     }
 
     private ProxyInput.CommandResult read() {
-        LocalCommands recall = new LocalCommands(List.of(bench.recall()));
-        bench.replica.tell(new ReadBatch(bench.proxy.getRef(), 1, 1, 0, recall));
-        return bench.proxy
-                .expectMessageClass(ReadResults.class, PATIENCE)
+        LocalCommands recall = new LocalCommands(List.of(harness.recall()));
+        harness.replica.tell(new ReadBatch(harness.proxy.getRef(), 1, 1, 0, recall));
+        return harness.proxy
+                .expectMessageClass(ReadResults.class, TIMEOUT)
                 .results()
                 .get(0);
     }
 
     @Test
-    void answersNoReadsUntilItHasTheStateOfTheMajority() throws Exception {
-        differs(2);
-        assertTold(new SnapshotRequest(HERE, 0));
+    void servesNoReadsUntilItHasTheMajoritysState() throws Exception {
+        reportDivergence(2);
+        assertSent(new SnapshotRequest(HERE, 0));
         assertEquals(Failure.NOT_LEADER, assertInstanceOf(Failed.class, read()).failure());
-        bench.proxy.expectMessageClass(LeaderInfo.class, PATIENCE);
+        harness.proxy.expectMessageClass(LeaderInfo.class, TIMEOUT);
         assertTrue(trouble().orElse("").contains("has diverged from the majority at index 2"));
-        bench.replica.tell(new Comparison(new SnapshotOffer(OTHER.node(), snapshotAt(1))));
+        harness.replica.tell(new Comparison(new SnapshotOffer(OTHER.node(), snapshotAt(1))));
         assertEquals(
                 new ReplaceState(snapshotAt(1), OTHER.node()),
-                bench.raft.expectMessageClass(ReplaceState.class, PATIENCE));
+                harness.raft.expectMessageClass(ReplaceState.class, TIMEOUT));
 
         replacedBy("right");
 
         assertEquals("right", assertInstanceOf(RepliedLocally.class, read()).reply());
         assertEquals(Optional.empty(), trouble());
-        assertEquals("Applied[index=2] [right]", bench.signals.get(bench.signals.size() - 1));
+        assertEquals("Applied[index=2] [right]", harness.signals.get(harness.signals.size() - 1));
     }
 
     @Test
-    void namesTheCauseIfItDiffersAgainAtOnce() throws Exception {
-        differs(2);
+    void namesTheCauseIfItDivergesAgain() throws Exception {
+        reportDivergence(2);
         replacedBy("right");
-        differs(2); // Late, and about the state that it had.
+        reportDivergence(2); // A late verdict about the previous state.
         assertEquals(Optional.empty(), trouble());
 
-        bench.committed(
-                new EntryBatch(new LogPosition(1, 3), bench.said(1, "more").payloads()));
-        differs(3);
+        harness.committed(
+                new EntryBatch(new LogPosition(1, 3), harness.entryOf(1, "more").payloads()));
+        reportDivergence(3);
 
         String trouble = trouble().orElse("");
         assertTrue(trouble.contains("has diverged again") && trouble.contains("docs/guide/testing.md"), trouble);
     }
 
     @Test
-    void aLeaderWhoseStateDiffersHandsOver() {
-        bench.lead(2);
+    void aDivergedLeaderTransfersLeadership() {
+        harness.lead(2);
 
-        differs(2);
+        reportDivergence(2);
 
         assertEquals(
                 Optional.empty(),
-                bench.raft
-                        .expectMessageClass(TransferLeadership.class, PATIENCE)
+                harness.raft
+                        .expectMessageClass(TransferLeadership.class, TIMEOUT)
                         .target());
     }
 
     @Test
-    void givesOthersItsSnapshotOrTakesOne() throws Exception {
-        bench.replica.tell(new Comparison(new SnapshotRequest(OTHER, 2)));
-        bench.raft.expectMessageClass(GetSnapshot.class, PATIENCE);
-        bench.notices.tell(new SnapshotInUse(Optional.of(snapshotAt(1))));
+    void offersItsSnapshotOrTakesANewOne() throws Exception {
+        harness.replica.tell(new Comparison(new SnapshotRequest(OTHER, 2)));
+        harness.raft.expectMessageClass(GetSnapshot.class, TIMEOUT);
+        harness.notices.tell(new SnapshotInUse(Optional.of(snapshotAt(1))));
         assertEquals(
-                2, bench.raft.expectMessageClass(SnapshotTaken.class, PATIENCE).index());
+                2, harness.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT).index());
 
-        bench.replica.tell(new Comparison(new SnapshotRequest(OTHER, 2)));
-        bench.raft.expectMessageClass(GetSnapshot.class, PATIENCE);
-        bench.notices.tell(new SnapshotInUse(Optional.of(snapshotAt(2))));
+        harness.replica.tell(new Comparison(new SnapshotRequest(OTHER, 2)));
+        harness.raft.expectMessageClass(GetSnapshot.class, TIMEOUT);
+        harness.notices.tell(new SnapshotInUse(Optional.of(snapshotAt(2))));
 
-        assertTold(new SnapshotOffer(HERE.node(), snapshotAt(2)));
+        assertSent(new SnapshotOffer(HERE.node(), snapshotAt(2)));
     }
 }

@@ -15,28 +15,28 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.replica.Bells.CallOff;
-import org.uitto.replicated.internal.replica.Bells.Command;
-import org.uitto.replicated.internal.replica.Bells.Look;
-import org.uitto.replicated.internal.replica.Bells.Order;
-import org.uitto.replicated.internal.replica.Bells.State;
+import org.uitto.replicated.internal.replica.AlarmClock.CallOff;
+import org.uitto.replicated.internal.replica.AlarmClock.Command;
+import org.uitto.replicated.internal.replica.AlarmClock.Look;
+import org.uitto.replicated.internal.replica.AlarmClock.Order;
+import org.uitto.replicated.internal.replica.AlarmClock.State;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 
-/** Timers of a replicated actor, on a simulated group whose clocks begin in 1970. */
+/** Tests the timers of a replicated actor on a simulated group, whose clocks start in 1970. */
 class TimersTest {
-    private static ReplicatedTestKit<Command, Bells.Event, State> bells(int failures) {
-        return ReplicatedTestKit.of("bells", () -> new Bells(failures, isOrdered -> {}))
-                .config(Bells.REGISTRATIONS);
+    private static ReplicatedTestKit<Command, AlarmClock.Event, State> bells(int failures) {
+        return ReplicatedTestKit.of("bells", () -> new AlarmClock(failures, isOrdered -> {}))
+                .config(AlarmClock.REGISTRATIONS);
     }
 
-    private static void play(Consumer<ScriptedRun<Command>> script) {
+    private static void simulate(Consumer<ScriptedRun<Command>> script) {
         bells(0).script(script).seeds(1, 10).check(Models.none());
     }
 
-    private static void order(ScriptedRun<Command> run, String bell, long atMillis) {
+    private static void setAlarm(ScriptedRun<Command> run, String bell, long atMillis) {
         run.<State>done("alice", replyTo -> new Order(bell, atMillis, replyTo));
     }
 
@@ -45,9 +45,9 @@ class TimersTest {
     }
 
     @Test
-    void ringsOnceAtItsTime() {
-        play(run -> {
-            order(run, "noon", 30_000);
+    void firesOnceAtItsDeadline() {
+        simulate(run -> {
+            setAlarm(run, "noon", 30_000);
             run.runFor(Duration.ofSeconds(15));
             assertEquals(List.of(), look(run).rung());
 
@@ -59,8 +59,8 @@ class TimersTest {
 
     @Test
     void theNextLeaderKeepsTheDeadline() {
-        play(run -> {
-            order(run, "noon", 30_000);
+        simulate(run -> {
+            setAlarm(run, "noon", 30_000);
             run.crash(run.leader());
             run.leader();
             assertEquals(List.of(), look(run).rung());
@@ -72,9 +72,9 @@ class TimersTest {
     }
 
     @Test
-    void aLeaderThatIsCutOffRingsNothingThatCounts() {
-        play(run -> {
-            order(run, "noon", 30_000);
+    void anIsolatedLeadersTimerHasNoEffect() {
+        simulate(run -> {
+            setAlarm(run, "noon", 30_000);
             run.isolate(run.leader());
             run.runFor(Duration.ofSeconds(60));
             run.heal();
@@ -84,9 +84,9 @@ class TimersTest {
     }
 
     @Test
-    void whatFellDueWhileAllWereDownComesAfterwards() {
-        play(run -> {
-            order(run, "noon", 30_000);
+    void aTimerDueDuringAnOutageFiresAfterIt() {
+        simulate(run -> {
+            setAlarm(run, "noon", 30_000);
             run.nodes().forEach(run::crash);
             run.runFor(Duration.ofSeconds(60));
             run.nodes().forEach(run::restart);
@@ -98,10 +98,10 @@ class TimersTest {
     }
 
     @Test
-    void handingLeadershipOverLosesNoTimer() {
-        play(run -> {
+    void aLeadershipTransferLosesNoTimer() {
+        simulate(run -> {
             for (int i = 0; i < 10; i++) {
-                order(run, "bell " + i, 10_000 + i * 20);
+                setAlarm(run, "bell " + i, 10_000 + i * 20);
             }
             while (look(run).rung().isEmpty()) {
                 run.runFor(Duration.ofMillis(10));
@@ -114,10 +114,10 @@ class TimersTest {
     }
 
     @Test
-    void anEventCancelsIt() {
-        play(run -> {
-            order(run, "noon", 30_000);
-            order(run, "evening", 40_000);
+    void anEventCancelsATimer() {
+        simulate(run -> {
+            setAlarm(run, "noon", 30_000);
+            setAlarm(run, "evening", 40_000);
             run.<State>done("alice", replyTo -> new CallOff("noon", replyTo));
             run.runFor(Duration.ofSeconds(60));
 
@@ -126,10 +126,10 @@ class TimersTest {
     }
 
     @Test
-    void anotherTimeUnderTheSameKeyTakesItsPlace() {
-        play(run -> {
-            order(run, "noon", 20_000);
-            order(run, "noon", 60_000);
+    void aNewDeadlineUnderTheSameKeyReplacesTheOld() {
+        simulate(run -> {
+            setAlarm(run, "noon", 20_000);
+            setAlarm(run, "noon", 60_000);
             run.runFor(Duration.ofSeconds(40));
             assertEquals(List.of(), look(run).rung());
 
@@ -140,12 +140,12 @@ class TimersTest {
     }
 
     @Test
-    void repeatsAtItsPaceWhateverElseHappensAndOnTheNextLeader() {
-        play(run -> {
-            order(run, "tick", -10_000);
+    void aPeriodicTimerKeepsItsIntervalAcrossEventsAndFailover() {
+        simulate(run -> {
+            setAlarm(run, "tick", -10_000);
             for (int i = 0; i < 35; i++) {
                 run.runFor(Duration.ofSeconds(1));
-                order(run, "never", Long.MAX_VALUE - i);
+                setAlarm(run, "never", Long.MAX_VALUE - i);
             }
             assertEquals(List.of("tick", "tick", "tick"), look(run).rung());
 
@@ -160,9 +160,9 @@ class TimersTest {
     }
 
     @Test
-    void comesAgainWhenItsHandlerFailed() {
+    void firesAgainIfItsHandlerFailed() {
         bells(3).script(run -> {
-                    order(run, "noon", 10_000);
+                    setAlarm(run, "noon", 10_000);
                     run.runFor(Duration.ofSeconds(60));
 
                     assertEquals(List.of("noon"), look(run).rung());
@@ -172,33 +172,33 @@ class TimersTest {
     }
 
     @Test
-    void noCommandComesThatTheStateHasDoneWithWhateverGoesWrong() {
-        List<Boolean> rings = new ArrayList<>();
-        ReplicatedTestKit.of("bells", () -> new Bells(0, rings::add))
-                .config(Bells.REGISTRATIONS)
+    void noObsoleteTimerFiresUnderFaults() {
+        List<Boolean> firings = new ArrayList<>();
+        ReplicatedTestKit.of("bells", () -> new AlarmClock(0, firings::add))
+                .config(AlarmClock.REGISTRATIONS)
                 .clients(3)
                 .commands((random, replyTo) -> new Order("bell " + random.between(1, 5), 3_000, replyTo.narrow()))
                 .faults(Faults.random())
                 .seeds(1, 12)
                 .check(Models.none());
 
-        assertTrue(rings.size() > 100, () -> rings.size() + " rings");
-        assertFalse(rings.contains(false), "a bell rang that nobody had ordered");
+        assertTrue(firings.size() > 100, () -> firings.size() + " timers fired");
+        assertFalse(firings.contains(false), "a timer fired that the state no longer declared");
     }
 
     @Test
-    void aRehearsalTellsTheTimersOfAState() {
-        Rehearsal<Command, Bells.Event, State> rehearsal = Rehearsal.of(new Bells(0, isOrdered -> {}));
-        State ordered = rehearsal.apply(rehearsal.emptyState(), new Bells.Ordered("noon", 30_000));
+    void aRehearsalReturnsTheTimersOfAState() {
+        Rehearsal<Command, AlarmClock.Event, State> rehearsal = Rehearsal.of(new AlarmClock(0, isOrdered -> {}));
+        State ordered = rehearsal.apply(rehearsal.emptyState(), new AlarmClock.Ordered("noon", 30_000));
 
         assertEquals(Timers.none(), rehearsal.timers(rehearsal.emptyState()));
         assertEquals(
-                Timers.none().at("noon", Instant.ofEpochMilli(30_000), new Bells.Ring("noon")),
+                Timers.none().at("noon", Instant.ofEpochMilli(30_000), new AlarmClock.Ring("noon")),
                 rehearsal.timers(ordered));
     }
 
     @Test
-    void ofTwoUnderOneKeyTheLaterCounts() {
+    void theLaterOfTwoTimersWithOneKeyWins() {
         Timers<String> once = Timers.<String>none().every("key", Duration.ofSeconds(1), "second");
 
         assertEquals(

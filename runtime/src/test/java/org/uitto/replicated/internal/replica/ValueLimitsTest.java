@@ -18,7 +18,7 @@ import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.replicated.internal.state.ValueLimits;
 
-/** How large replies may be to clients that take messages in pieces, and to those of the first release, which don't. */
+/** Tests the reply size limits for clients that support chunking, and for clients of release 0.1, which do not. */
 class ValueLimitsTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final ReplicaSettings SETTINGS =
@@ -32,23 +32,23 @@ class ValueLimitsTest {
         KIT.shutdownTestKit();
     }
 
-    private static CommandOrigin origin(boolean takesPieces) {
+    private static CommandOrigin origin(boolean supportsChunking) {
         return new CommandOrigin(
                 KIT.<ProxyInput>createTestProbe().getRef(),
-                new BatchHeader(1, 1, 1, 1, 1, false, takesPieces),
+                new BatchHeader(1, 1, 1, 1, 1, false, supportsChunking),
                 1,
                 Optional.empty(),
                 false);
     }
 
-    private String refusal(boolean takesPieces) {
+    private String refusal(boolean supportsChunking) {
         return String.valueOf(assertThrows(
-                        CodecException.class, () -> limits.reply("x".repeat(2_000), takesPieces, codec))
+                        CodecException.class, () -> limits.reply("x".repeat(2_000), supportsChunking, codec))
                 .getMessage());
     }
 
     @Test
-    void aClientOfTheFirstReleaseGetsWhatItsMessagesCarryAndElseTheOldError() throws CodecException {
+    void aClientWithoutChunkingKeepsTheOldLimits() throws CodecException {
         limits.enableChunking();
 
         assertTrue(limits.reply("short", false, codec).length() > 5);
@@ -58,7 +58,7 @@ class ValueLimitsTest {
     }
 
     @Test
-    void aClientThatTakesPiecesGetsLargeRepliesFromTheFirstOn() throws CodecException {
+    void aClientWithChunkingGetsLargeReplies() throws CodecException {
         limits.enableChunking();
 
         assertTrue(limits.reply("x".repeat(1 << 20), true, codec).length() > 1 << 20);

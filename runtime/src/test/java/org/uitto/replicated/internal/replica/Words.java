@@ -15,9 +15,9 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 
-/** Remembers the words it is told. What the tests of this package replicate. */
+/** A behavior for the replica and proxy tests, which keeps a list of words. */
 public final class Words extends ReplicatedBehavior<Words.Command, Words.Said, Words.Memory> {
-    /** What it is told. */
+
     public sealed interface Command {}
 
     /** Remembers a word; the reply is all words so far. */
@@ -26,13 +26,13 @@ public final class Words extends ReplicatedBehavior<Words.Command, Words.Said, W
     /** The reply is all words so far. */
     public record Recall(ActorRef<String> replyTo) implements Command, KryoSerializable {}
 
-    /** Does as a test likes; never travels. */
+    /** Runs an effect that the test supplies. Never serialized. */
     public record Act(BiFunction<EffectFactory<Said, Memory>, Memory, Effect<Said, Memory>> how) implements Command {}
 
-    /** Can't be written as bytes. */
+    /** Cannot be serialized. */
     public record Unsendable(ActorRef<String> replyTo) implements Command {}
 
-    /** What is replicated; one of the word "unspeakable" can't be applied. */
+    /** The event. The event handler throws for the word "unspeakable". */
     public record Said(String word) implements KryoSerializable {}
 
     /** The state. */
@@ -50,12 +50,12 @@ public final class Words extends ReplicatedBehavior<Words.Command, Words.Said, W
 
     private final List<String> signals;
 
-    /** @param signals gets the names of the signals, with the words at that moment */
+    /** @param signals receives each signal, with the words at that moment */
     Words(List<String> signals) {
         this.signals = signals;
     }
 
-    /** Which class has which id. */
+    /** Returns the Kryo registrations. */
     public static Config registrations() {
         return ConfigFactory.parseString("""
             uitto.kryo.registrations {

@@ -20,7 +20,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ReplyWindow;
 
-/** What a group remembers of proxies and their commands, and for how long. */
+/** Tests how long a group keeps client sessions and their replies. */
 class SessionsTest {
     private static final byte[] REPLY = {1, 2, 3};
 
@@ -38,13 +38,13 @@ class SessionsTest {
         sessions.record(new CommandEntry(session, number, 1, 10, Optional.of(reply), true));
     }
 
-    private boolean isForgotten(long session, long number) {
+    private boolean isEvicted(long session, long number) {
         return ReplyWindow.isEvicted(
                 ByteString.fromArrayUnsafe(sessions.reply(session, number).orElseThrow()));
     }
 
     @Test
-    void keepsTheLatestOfLargeRepliesAndKnowsOfTheOthersThatTheirCommandsTookEffect() {
+    void evictsOldLargeRepliesButRemembersTheirCommands() {
         byte[] large = new byte[20 << 20];
         open(5, 0);
         open(6, 0);
@@ -53,24 +53,24 @@ class SessionsTest {
         recordLarge(5, 1, large);
         recordLarge(7, 1, large);
         sessions.record(command(6, 2, 1, 10)); // Now 5 has been idle for longest.
-        assertFalse(isForgotten(5, 1));
+        assertFalse(isEvicted(5, 1));
 
         recordLarge(7, 2, large);
-        assertTrue(isForgotten(5, 1));
+        assertTrue(isEvicted(5, 1));
         recordLarge(7, 3, large);
 
-        assertTrue(isForgotten(6, 1));
+        assertTrue(isEvicted(6, 1));
         assertArrayEquals(REPLY, sessions.reply(6, 2).orElseThrow());
         for (int number = 1; number <= 3; number++) {
-            assertFalse(isForgotten(7, number));
+            assertFalse(isEvicted(7, number));
         }
         recordLarge(7, 4, large);
-        assertTrue(isForgotten(7, 1));
-        assertFalse(isForgotten(7, 4));
+        assertTrue(isEvicted(7, 1));
+        assertFalse(isEvicted(7, 4));
     }
 
     @Test
-    void knowsAfterASnapshotHowMuchIsLarge() {
+    void tracksLargeReplyBytesAcrossASnapshot() {
         byte[] large = new byte[300 * 1024];
         ReplyWindow window = new ReplyWindow(1);
         window.put(1, large);
@@ -89,7 +89,7 @@ class SessionsTest {
     }
 
     @Test
-    void keepsRepliesUntilTheProxyHasThem() {
+    void keepsRepliesUntilTheProxyAcknowledgesThem() {
         open(5, 0);
         sessions.record(command(5, 1, 1, 10));
         sessions.record(command(5, 2, 1, 10));
@@ -114,22 +114,22 @@ class SessionsTest {
     }
 
     @Test
-    void forgetsASessionWhenItsTimeHasPassedByTheLog() {
+    void expiresASessionByLogTime() {
         open(5, 0);
         open(6, 500);
-        assertFalse(sessions.contains(5, 1_000), "a command would come too late");
+        assertFalse(sessions.contains(5, 1_000), "a command at this time finds it expired");
         assertTrue(sessions.contains(5, 999));
 
         sessions.record(command(6, 1, 1, 1_000));
 
         assertEquals(1, sessions.count());
         assertTrue(sessions.contains(6, 1_999));
-        sessions.record(command(6, 2, 1, 700)); // The clock of another leader is behind: time stands.
+        sessions.record(command(6, 2, 1, 700)); // Another leader's clock is behind, so time does not advance.
         assertEquals(1_000, sessions.timeMillis());
     }
 
     @Test
-    void forgetsTheOneThatHasBeenIdleForLongest() {
+    void evictsTheLeastRecentlyUsedSession() {
         open(5, 0);
         open(6, 0);
         open(7, 0);
@@ -144,7 +144,7 @@ class SessionsTest {
     }
 
     @Test
-    void aCommandOfAForgottenSessionLeavesNoTrace() {
+    void aCommandOfAnExpiredSessionLeavesNoTrace() {
         open(5, 0);
 
         sessions.record(command(5, 1, 1, 2_000));
@@ -154,7 +154,7 @@ class SessionsTest {
     }
 
     @Test
-    void standInASnapshotAndGoOnFromIt() throws Exception {
+    void roundTripsThroughASnapshot() throws Exception {
         open(5, 0);
         open(6, 0);
         sessions.record(command(5, 9, 7, 10));
@@ -177,7 +177,7 @@ class SessionsTest {
     }
 
     @Test
-    void damagedSessionsAreAnError() {
+    void rejectsTruncatedOrNewerBytes() {
         open(5, 0);
         sessions.record(command(5, 9, 7, 10));
         Output output = new Output(64, -1);
@@ -193,7 +193,7 @@ class SessionsTest {
     }
 
     @Test
-    void aWindowKeepsWhatAMapWould() {
+    void aReplyWindowBehavesLikeAMap() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             ReplyWindow window = new ReplyWindow(1);

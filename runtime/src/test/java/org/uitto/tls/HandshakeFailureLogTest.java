@@ -10,24 +10,24 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.uitto.tls.internal.HandshakeFailureLog;
 
-class RefusalsTest {
+class HandshakeFailureLogTest {
     @Test
-    void eachNodeIsNamedOnceWithItsReason() {
+    void logsEachNodeOnceWithItsReason() {
         Logger log = (Logger) LoggerFactory.getLogger(NodeKeys.class);
-        ListAppender<ILoggingEvent> said = new ListAppender<>();
-        said.start();
-        log.addAppender(said);
+        ListAppender<ILoggingEvent> appender = new ListAppender<>();
+        appender.start();
+        log.addAppender(appender);
         try {
-            HandshakeFailureLog refusals = new HandshakeFailureLog();
+            HandshakeFailureLog failures = new HandshakeFailureLog();
             for (String node : List.of("a", "b", "a")) {
-                refusals.log("No connection to " + node, "it has ended");
+                failures.log("No connection to " + node, "it has ended");
             }
         } finally {
-            log.detachAppender(said);
+            log.detachAppender(appender);
         }
 
         assertEquals(
                 List.of("No connection to a: it has ended", "No connection to b: it has ended"),
-                said.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
+                appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }
 }

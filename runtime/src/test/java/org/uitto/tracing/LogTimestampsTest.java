@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.LogPosition;
 import org.uitto.tracing.LogTimestamps.Sample;
 
-class LogTimesTest {
+class LogTimestampsTest {
     private final LogTimestamps times = new LogTimestamps();
 
     private static LogPosition at(long term, long index) {
@@ -21,14 +21,16 @@ class LogTimesTest {
     }
 
     @Test
-    void knowsWhenEachIndexWasReached() {
+    void recordsWhenEachIndexWasReached() {
         moved(100, 5, 4, 4);
         moved(110, 7, 4, 4);
         moved(120, 7, 7, 4);
         moved(130, 7, 7, 7);
 
         assertEquals(
-                OptionalLong.of(100), times.appended(at(1, 5)), "it had just come when the first move was heard of");
+                OptionalLong.of(100),
+                times.appended(at(1, 5)),
+                "the last entry of the first sample counts as just appended");
         assertEquals(OptionalLong.empty(), times.appended(at(1, 4)), "it was there before");
         assertEquals(OptionalLong.of(110), times.appended(at(1, 6)));
         assertEquals(OptionalLong.of(120), times.durable(at(1, 6)));
@@ -37,7 +39,7 @@ class LogTimesTest {
     }
 
     @Test
-    void goesByTheEntryThatTookThePlaceOfOneThatWasCutOff() {
+    void usesTheEntryThatReplacedATruncatedOne() {
         moved(100, 5, 5, 5);
         moved(110, 8, 5, 5);
         moved(120, 6, 5, 5);
@@ -47,9 +49,9 @@ class LogTimesTest {
     }
 
     @Test
-    void doesNotTakeAnEntryForWhatWasAtItsIndexInAnEarlierTerm() {
+    void distinguishesEntriesAtOneIndexByTerm() {
         moved(90, 5, 5, 5);
-        moved(100, 8, 8, 5); // Of a leader that was deposed then.
+        moved(100, 8, 8, 5); // Entries of a leader that is then deposed.
         times.add(new Sample(110, at(2, 8), at(1, 8), 5));
         assertEquals(OptionalLong.of(110), times.appended(at(2, 7)));
         assertEquals(OptionalLong.empty(), times.durable(at(2, 7)));
@@ -61,7 +63,7 @@ class LogTimesTest {
     }
 
     @Test
-    void saysNothingOfWhatIsTooLongAgo() {
+    void discardsOldSamples() {
         for (int i = 1; i <= 1000; i++) {
             moved(i, i, i, i);
         }
@@ -71,17 +73,17 @@ class LogTimesTest {
     }
 
     @Test
-    void tellsWhoWaitsOnceAnEntryIsOnTheDisk() {
-        List<Long> told = new ArrayList<>();
+    void runsCallbacksOnceAnEntryIsDurable() {
+        List<Long> notified = new ArrayList<>();
         moved(100, 5, 4, 4);
-        times.whenDurable(at(1, 4), () -> told.add(4L));
-        times.whenDurable(at(1, 5), () -> told.add(5L));
-        times.whenDurable(at(1, 6), () -> told.add(6L));
-        assertEquals(List.of(4L), told);
+        times.whenDurable(at(1, 4), () -> notified.add(4L));
+        times.whenDurable(at(1, 5), () -> notified.add(5L));
+        times.whenDurable(at(1, 6), () -> notified.add(6L));
+        assertEquals(List.of(4L), notified);
 
         moved(110, 6, 5, 4);
-        assertEquals(List.of(4L, 5L), told);
+        assertEquals(List.of(4L, 5L), notified);
         moved(120, 6, 6, 4);
-        assertEquals(List.of(4L, 5L, 6L), told);
+        assertEquals(List.of(4L, 5L, 6L), notified);
     }
 }

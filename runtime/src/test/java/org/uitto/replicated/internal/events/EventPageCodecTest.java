@@ -27,7 +27,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 
-class EventLayoutTest {
+class EventPageCodecTest {
     private static final ActorTestKit KIT = ActorTestKit.create(
             ConfigFactory.parseString("uitto.kryo.registrations { \"org.uitto.Counter$Incremented\" = 1000 }")
                     .withFallback(ConfigFactory.load()));
@@ -40,11 +40,11 @@ class EventLayoutTest {
         KIT.shutdownTestKit();
     }
 
-    /** One command, as a leader has them in its log that are sent one at a time. */
+    /** Returns a batch with one command, as a leader logs commands that arrive one at a time. */
     private EntryBatch batch(long term, long index, Object event) throws CodecException {
         Output output = new Output(64, -1);
-        BatchHeader sending = new BatchHeader(1, 1, 1, index, index, false);
-        CommandOrigin origin = new CommandOrigin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false);
+        BatchHeader header = new BatchHeader(1, 1, 1, index, index, false);
+        CommandOrigin origin = new CommandOrigin(KIT.system().ignoreRef(), header, index, Optional.empty(), false);
         CommandEntry.of(origin, index, Optional.empty(), false).write(output);
         codec.append(event, output);
         byte[] entry = output.toBytes();
@@ -53,7 +53,7 @@ class EventLayoutTest {
                 new Payloads.Builder().add(EntryKind.EVENTS, entry).build());
     }
 
-    /** Reads all that {@code batches} hold, page after page. */
+    /** Reads all events of {@code batches}, page by page. */
     private List<Object> read(List<EntryBatch> batches, Map<Long, ClassShapes> shapes) throws CodecException {
         EventReader reader = new EventReader(KIT.system());
         List<Object> events = new ArrayList<>();
@@ -68,7 +68,7 @@ class EventLayoutTest {
     }
 
     @Test
-    void aPageIsNoLargerThanItMayBeHoweverManyBatchesThereAre() throws Exception {
+    void limitsThePageSizeForAnyNumberOfBatches() throws Exception {
         List<EntryBatch> batches = new ArrayList<>();
         for (long index = 1; index <= 3000; index++) {
             batches.add(batch(1 + index / 1000, index, new Incremented(index)));
@@ -88,7 +88,7 @@ class EventLayoutTest {
     }
 
     @Test
-    void aPageThatIsTooLargeByNowIsGivenInParts() throws Exception {
+    void splitsAStoredPageThatExceedsTheLimit() throws Exception {
         List<EntryBatch> batches = new ArrayList<>();
         for (long index = 1; index <= 3000; index++) {
             batches.add(batch(1 + index / 1000, index, new Incremented(index)));
@@ -115,19 +115,19 @@ class EventLayoutTest {
     }
 
     @Test
-    void eventsOfWhichNobodyHasSaidAnythingGetTheShapesOfThisNodesClasses() throws Exception {
+    void eventsWithoutRecordedSchemasGetTheLocalOnes() throws Exception {
         List<EntryBatch> batches = List.of(batch(1, 1, new Incremented(1)), batch(1, 2, "text"), batch(2, 3, "text"));
-        ClassShapes said = codec.takeSchemas();
+        ClassShapes schemas = codec.takeSchemas();
 
         EventPage page = EventPageCodec.page(1, batches, Map.of(), codec, MAX_BYTES);
 
         List<ClassShapes> found = new ArrayList<>();
         EventPageCodec.read(page, codec, (index, timeMillis, input, end, shapes) -> found.add(shapes));
-        assertEquals(List.of(said, said, ClassShapes.NONE), found);
+        assertEquals(List.of(schemas, schemas, ClassShapes.NONE), found);
     }
 
     @Test
-    void anEventThatIsLargerThanAPageHasOneOfItsOwn() throws Exception {
+    void anOversizedEventGetsItsOwnPage() throws Exception {
         List<Object> events = List.of("small", "x".repeat(2 * MAX_BYTES), "y".repeat(MAX_BYTES), "last");
         List<EntryBatch> batches = new ArrayList<>();
         for (Object event : events) {
@@ -138,7 +138,7 @@ class EventLayoutTest {
     }
 
     @Test
-    void aPageIsCutAfterAnyIndex() throws Exception {
+    void aPageCanBeTruncatedAtAnyIndex() throws Exception {
         List<EntryBatch> batches = new ArrayList<>();
         for (long index = 1; index <= 9; index++) {
             batches.add(batch(1 + index / 4, index, new Incremented(index)));

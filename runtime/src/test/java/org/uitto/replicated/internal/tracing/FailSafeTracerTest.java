@@ -14,13 +14,13 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
-/** What a sampler or a span processor of a user throws reaches no command. */
-class HarmlessTracerTest {
+/** Exceptions from an application's sampler or span processor do not affect commands. */
+class FailSafeTracerTest {
     private static final GroupId GROUP = new GroupId("one");
-    private static final CommandLocation PLACE = new CommandLocation(GROUP, new NodeId("a"), 1, 2, 3);
+    private static final CommandLocation LOCATION = new CommandLocation(GROUP, new NodeId("a"), 1, 2, 3);
     private static final byte[] CONTEXT = {1};
 
-    /** Its spans begin, if they do, and fail ever after. */
+    /** A tracer that throws either when a span starts, or on every later call. */
     private record Failing(boolean fromTheBeginning) implements CommandTracer {
         private static IllegalStateException failure() {
             return new IllegalStateException("a sampler's");
@@ -50,7 +50,7 @@ class HarmlessTracerTest {
         }
 
         @Override
-        public Handling handled(CommandLocation place, byte[] context) {
+        public Handling handled(CommandLocation location, byte[] context) {
             if (fromTheBeginning) {
                 throw failure();
             }
@@ -68,23 +68,23 @@ class HarmlessTracerTest {
         }
     }
 
-    private static CommandTracer harmless(CommandTracer tracer) {
-        return new FailSafeTracer(tracer, LoggerFactory.getLogger(HarmlessTracerTest.class));
+    private static CommandTracer failSafe(CommandTracer tracer) {
+        return new FailSafeTracer(tracer, LoggerFactory.getLogger(FailSafeTracerTest.class));
     }
 
     @Test
-    void whatCantBeginIsNotFollowed() {
-        CommandTracer tracer = harmless(new Failing(true));
+    void skipsTracingIfASpanFailsToStart() {
+        CommandTracer tracer = failSafe(new Failing(true));
 
         assertEquals(Optional.empty(), tracer.called(GROUP, "command", false));
-        assertSame(Handling.NONE, tracer.handled(PLACE, CONTEXT));
+        assertSame(Handling.NONE, tracer.handled(LOCATION, CONTEXT));
     }
 
     @Test
-    void whatFailsLaterHarmsNobody() {
-        CommandTracer tracer = harmless(new Failing(false));
+    void suppressesLaterFailures() {
+        CommandTracer tracer = failSafe(new Failing(false));
         Call call = tracer.called(GROUP, "command", false).orElseThrow();
-        Handling handling = tracer.handled(PLACE, CONTEXT);
+        Handling handling = tracer.handled(LOCATION, CONTEXT);
 
         assertSame(CONTEXT, call.context());
         assertDoesNotThrow(() -> call.sent(1, 2, 3));
@@ -94,7 +94,7 @@ class HarmlessTracerTest {
     }
 
     @Test
-    void whatIsOfNoInterestStaysKnownAsThat() {
-        assertSame(Handling.NONE, harmless(CommandTracer.NONE).handled(PLACE, CONTEXT));
+    void doesNotWrapTheNoOpHandling() {
+        assertSame(Handling.NONE, failSafe(CommandTracer.NONE).handled(LOCATION, CONTEXT));
     }
 }

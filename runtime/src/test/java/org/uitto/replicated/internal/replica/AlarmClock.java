@@ -15,19 +15,19 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 
-/** Rings when it was told to, and notes that it did. */
-final class Bells extends ReplicatedBehavior<Bells.Command, Bells.Event, Bells.State> {
+/** An alarm clock: sets timers on request, and records each one that fires. */
+final class AlarmClock extends ReplicatedBehavior<AlarmClock.Command, AlarmClock.Event, AlarmClock.State> {
     static final Config REGISTRATIONS = ConfigFactory.parseString("""
             uitto.kryo.registrations {
-              "org.uitto.replicated.internal.replica.Bells$Command" { Order = 1300, CallOff = 1301, Ring = 1302, Look = 1303 }
-              "org.uitto.replicated.internal.replica.Bells$Event" { Ordered = 1304, CalledOff = 1305, Rung = 1306 }
-              "org.uitto.replicated.internal.replica.Bells$State" = 1307
+              "org.uitto.replicated.internal.replica.AlarmClock$Command" { Order = 1300, CallOff = 1301, Ring = 1302, Look = 1303 }
+              "org.uitto.replicated.internal.replica.AlarmClock$Event" { Ordered = 1304, CalledOff = 1305, Rung = 1306 }
+              "org.uitto.replicated.internal.replica.AlarmClock$State" = 1307
             }
             """);
 
     sealed interface Command extends KryoSerializable {}
 
-    /** At {@code atMillis} of the leader's clock, or every {@code -atMillis}. */
+    /** Sets a timer for {@code atMillis} on the leader's clock or, if negative, every {@code -atMillis}. */
     record Order(String bell, long atMillis, ActorRef<State> replyTo) implements Command {}
 
     record CallOff(String bell, ActorRef<State> replyTo) implements Command {}
@@ -46,15 +46,15 @@ final class Bells extends ReplicatedBehavior<Bells.Command, Bells.Event, Bells.S
 
     record State(TreeMap<String, Long> ordered, ArrayList<String> rung) implements KryoSerializable {}
 
-    private final Consumer<Boolean> isRung;
+    private final Consumer<Boolean> onFired;
 
-    /** How often a handler fails before it rings. */
+    /** How many times the handler of {@link Ring} throws before it succeeds. */
     private int failures;
 
-    /** @param isRung is told of each ring whether anybody had ordered it */
-    Bells(int failures, Consumer<Boolean> isRung) {
+    /** @param onFired called for each timer that fires, with whether the state still declares it */
+    AlarmClock(int failures, Consumer<Boolean> onFired) {
         this.failures = failures;
-        this.isRung = isRung;
+        this.onFired = onFired;
     }
 
     @Override
@@ -93,7 +93,7 @@ final class Bells extends ReplicatedBehavior<Bells.Command, Bells.Event, Bells.S
                     if (failures-- > 0) {
                         throw new IllegalStateException("The bell is stuck");
                     }
-                    isRung.accept(state.ordered().containsKey(ring.bell()));
+                    onFired.accept(state.ordered().containsKey(ring.bell()));
                     return Effect().persist(new Rung(ring.bell()));
                 })
                 .onCommand(Look.class, (state, look) -> Effect().reply(look.replyTo(), state))

@@ -29,8 +29,8 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.SourcedPage;
 
-/** Which replica is asked for events, if some are of no use. */
-class NearestPagesTest {
+/** Tests which replica is asked for events when some are lagging, unreachable or of another history. */
+class LocalFirstEventPagesTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final List<String> contacts = new CopyOnWriteArrayList<>();
     private final LocalFirstEventPages pages = new LocalFirstEventPages(new PagesSetup(
@@ -52,9 +52,9 @@ class NearestPagesTest {
     private void replica(String name, long firstIndex, long lastIndex) {
         kit.spawn(
                 Behaviors.<ReplicaInput>receiveMessage(message -> {
-                    GetEvents question = (GetEvents) message;
-                    long first = Math.max(firstIndex, question.firstIndex());
-                    question.replyTo()
+                    GetEvents request = (GetEvents) message;
+                    long first = Math.max(firstIndex, request.firstIndex());
+                    request.replyTo()
                             .tell(
                                     first > lastIndex
                                             ? EventPage.empty(first)
@@ -68,7 +68,7 @@ class NearestPagesTest {
         return stage.toCompletableFuture().get(1, TimeUnit.MINUTES);
     }
 
-    /** Reads up to {@code lastIndex}, however often there is nothing, and tells who has had something. */
+    /** Reads up to {@code lastIndex}, retrying after empty pages, and returns the replicas that supplied events. */
     private List<String> read(long from, long lastIndex) throws Exception {
         List<String> sources = new ArrayList<>();
         for (long next = from; next <= lastIndex; ) {
@@ -83,7 +83,7 @@ class NearestPagesTest {
     }
 
     @Test
-    void leavesAReplicaThatGetsNothingAnyMore() throws Exception {
+    void switchesAwayFromAStalledReplica() throws Exception {
         contacts.addAll(List.of("halted", "nobody", "whole"));
         replica("halted", 1, 10);
         replica("whole", 1, 20);
@@ -93,7 +93,7 @@ class NearestPagesTest {
     }
 
     @Test
-    void saysThatEventsAreGoneThoughAReplicaIsBehindThem() throws Exception {
+    void reportsCompactedEventsDespiteALaggingReplica() throws Exception {
         contacts.addAll(List.of("halted", "whole"));
         replica("halted", 1, 10);
         replica("whole", 16, 20);
@@ -108,7 +108,7 @@ class NearestPagesTest {
     }
 
     @Test
-    void learnsFromWhoeverDoesNotLeadWhereMembersAre() throws Exception {
+    void learnsMemberAddressesFromAFollower() throws Exception {
         contacts.add("follower");
         kit.spawn(
                 Behaviors.<ReplicaInput>receiveMessage(message -> {
@@ -120,8 +120,8 @@ class NearestPagesTest {
                 "follower");
         kit.spawn(
                 Behaviors.<ReplicaInput>receiveMessage(message -> {
-                    GetReadIndex question = (GetReadIndex) message;
-                    question.proxy().tell(new ReadIndexReply(question.ticket(), 42));
+                    GetReadIndex request = (GetReadIndex) message;
+                    request.proxy().tell(new ReadIndexReply(request.ticket(), 42));
                     return Behaviors.same();
                 }),
                 "leader");
@@ -134,12 +134,12 @@ class NearestPagesTest {
     private void replica(String name, long lastIndex, Lineage lineage, boolean hasLeader) {
         kit.spawn(
                 Behaviors.<ReplicaInput>receiveMessage(message -> {
-                    GetEvents question = (GetEvents) message;
-                    long first = question.firstIndex();
+                    GetEvents request = (GetEvents) message;
+                    long first = request.firstIndex();
                     EventPage page = first > lastIndex
                             ? EventPage.empty(first)
                             : new EventPage(first, lastIndex, 1, ByteString.fromString(name));
-                    question.replyTo()
+                    request.replyTo()
                             .unsafeUpcast()
                             .tell(new SourcedPage(page, new PageOrigin(lineage, hasLeader, false)));
                     return Behaviors.same();

@@ -11,12 +11,12 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 
-class GroupTimesTest {
+class LogProgressObserverTest {
     private static final GroupId STAYS = new GroupId("stays");
     private static final GroupId ENDS = new GroupId("ends");
 
     @Test
-    void forgetsGroupsThatHaveEnded() {
+    void discardsStoppedGroups() {
         LogProgressObserver times = new LogProgressObserver(System::nanoTime);
         LogPosition last = new LogPosition(1, 1);
         for (GroupId group : List.of(STAYS, ENDS)) {

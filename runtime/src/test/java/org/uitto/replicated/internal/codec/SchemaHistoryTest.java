@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.Counter.Incremented;
 import org.uitto.kryo.ClassShapes;
 
-class EarlierShapesTest {
+class SchemaHistoryTest {
     private static final ActorTestKit KIT = ActorTestKit.create(
             ConfigFactory.parseString("uitto.kryo.registrations { \"org.uitto.Counter$Incremented\" = 1000 }")
                     .withFallback(ConfigFactory.load()));
@@ -36,7 +36,7 @@ class EarlierShapesTest {
     }
 
     @Test
-    void aSnapshotKnowsTheTermsBeforeIt() throws Exception {
+    void aSnapshotKeepsTheSchemasOfEarlierTerms() throws Exception {
         ClassShapes some = some();
         SchemaHistory earlier = new SchemaHistory();
         earlier.add(new TermSchemas(2, some, true));
@@ -51,7 +51,7 @@ class EarlierShapesTest {
     }
 
     @Test
-    void whatIsNotSaidIsNotTakenForKnown() throws Exception {
+    void treatsTermsWithoutRecordedSchemasAsUnknown() throws Exception {
         TermSchemas latest = new TermSchemas(40, some(), true);
         SchemaHistory silent = new SchemaHistory();
         silent.restore(Optional.empty(), latest, codec);

@@ -57,10 +57,11 @@ import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.replicated.internal.replica.Words;
 
 /**
- * A proxy in virtual time between a test that plays its users and one that plays the replicas at x, y and z, and one
- * at w of which the proxy does not know. */
-final class ProxyBench implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+ * Runs a proxy in virtual time. The test acts as its callers, as the replicas at x, y and z, and as a replica at w that
+ * the proxy does not know.
+ */
+final class ProxyHarness implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final ProxySettings SETTINGS = new ProxySettings(
             10,
             3,
@@ -82,12 +83,13 @@ final class ProxyBench implements AutoCloseable {
     private final Map<String, ActorRef<ReplicaInput>> replicas = new LinkedHashMap<>();
     private final Map<String, BlockingQueue<ReplicaInput>> received = new LinkedHashMap<>();
     private volatile long sessionOnOffer = 70;
-    private final AtomicLong nowNanos = new AtomicLong(-7_000_000_000L); // Any origin will do, a negative one too.
+    private final AtomicLong nowNanos =
+            new AtomicLong(-7_000_000_000L); // The origin is arbitrary, and may be negative.
 
     /** Whether the replicas are in the proxy's process. */
     volatile boolean isLocal;
 
-    ProxyBench(boolean local) {
+    ProxyHarness(boolean local) {
         isLocal = local;
         List.of("x", "y", "z", "w").forEach(this::addReplica);
         KnownAddresses contacts = new KnownAddresses(List.of("x", "y", "z"));
@@ -117,7 +119,7 @@ final class ProxyBench implements AutoCloseable {
         this.inbox = proxy.unsafeUpcast().narrow();
     }
 
-    /** Lets {@link Passed} by, and the proxy never sees it. */
+    /** Intercepts {@link Passed}, so that the proxy never sees it. */
     private static final class Fence extends BehaviorInterceptor<Object, Object> {
         Fence() {
             super(Object.class);
@@ -136,8 +138,8 @@ final class ProxyBench implements AutoCloseable {
 
     private record Passed(CountDownLatch done) {}
 
-    /** All that was sent to the proxy before has been handled. */
-    void settled() {
+    /** Waits until the proxy has processed all earlier messages. */
+    void awaitProcessed() {
         CountDownLatch done = new CountDownLatch(1);
         proxy.tell(new Passed(done));
         try {
@@ -165,7 +167,7 @@ final class ProxyBench implements AutoCloseable {
         })));
     }
 
-    /** The session that whoever asks for one gets from now on. */
+    /** Sets the session id that is returned for later requests. */
     void offer(long session) {
         sessionOnOffer = session;
     }
@@ -183,13 +185,13 @@ final class ProxyBench implements AutoCloseable {
         }
     }
 
-    /** Lets time pass, a second at a time. */
-    void pass(Duration duration) {
+    /** Advances the time in steps of one second. */
+    void advance(Duration duration) {
         for (long seconds = 0; seconds < duration.toSeconds(); seconds++) {
-            settled();
+            awaitProcessed();
             nowNanos.addAndGet(1_000_000_000);
             time.advance(Duration.ofSeconds(1));
-            settled();
+            awaitProcessed();
         }
     }
 
@@ -202,7 +204,7 @@ final class ProxyBench implements AutoCloseable {
         return ask(replyTo -> new Words.Say(word, replyTo));
     }
 
-    /** Says a word whose reply nobody waits for. */
+    /** Sends a word without waiting for the reply. */
     void tell(String word) {
         proxy.tell(new Words.Say(word, kit.<String>createTestProbe().getRef()));
     }
@@ -211,13 +213,13 @@ final class ProxyBench implements AutoCloseable {
         return ask(replyTo -> new Read(consistency, new Words.Recall(replyTo)));
     }
 
-    /** Reads, and nobody waits for the reply. */
+    /** Sends a read without waiting for the reply. */
     void tellRead(Consistency consistency) {
         proxy.tell(new Read(
                 consistency, new Words.Recall(kit.<String>createTestProbe().getRef())));
     }
 
-    /** The next reads that reach {@code contact}; questions for the leader are passed over. */
+    /** Returns the next reads that reach {@code contact}, skipping leader queries. */
     ReadBatch readsAt(String contact) {
         while (true) {
             ReplicaInput input = nextAt(contact);
@@ -227,7 +229,7 @@ final class ProxyBench implements AutoCloseable {
         }
     }
 
-    /** The next question for an index that reaches {@code contact}; those for the leader are passed over. */
+    /** Returns the next read index request that reaches {@code contact}, skipping leader queries. */
     GetReadIndex indexAskedAt(String contact) {
         while (true) {
             ReplicaInput input = nextAt(contact);
@@ -245,22 +247,22 @@ final class ProxyBench implements AutoCloseable {
         inbox.tell(new ReadResults(all, 0));
     }
 
-    void leads(long term, String contact) {
+    void announceLeader(long term, String contact) {
         inbox.tell(new LeaderInfo(term, Optional.of(contact), List.of()));
     }
 
-    /** The replica at {@code contact} has been asked who leads. */
+    /** Asserts that the replica at {@code contact} received a leader query. */
     void assertAsked(String contact) {
         assertInstanceOf(GetLeader.class, nextAt(contact));
     }
 
-    /** How often the replica at {@code contact} has been asked who leads, and not been {@linkplain #assertAsked asked about it}. */
-    long questionsAt(String contact) {
-        settled();
+    /** Counts the leader queries at {@code contact} that {@link #assertAsked} has not consumed. */
+    long leaderQueriesAt(String contact) {
+        awaitProcessed();
         return receivedAt(contact).stream().filter(GetLeader.class::isInstance).count();
     }
 
-    /** The next commands that reach {@code contact}; questions for the leader are passed over. */
+    /** Returns the next commands that reach {@code contact}, skipping leader queries. */
     CommandBatch batchAt(String contact) {
         while (true) {
             ReplicaInput input = nextAt(contact);
@@ -283,7 +285,7 @@ final class ProxyBench implements AutoCloseable {
         return batch.header().firstNumber();
     }
 
-    /** A command has changed nothing, and this is said of the attempt that {@code batch} was. */
+    /** Returns a failure, without effect, of the first command of {@code batch} in that attempt. */
     static Failed failed(CommandBatch batch, Failure failure, String message) {
         return new Failed(first(batch), batch.header().attempt(), failure, message);
     }
@@ -292,7 +294,7 @@ final class ProxyBench implements AutoCloseable {
         inbox.tell(new CommandResults(List.of(answers), 0));
     }
 
-    /** Refuses every command of {@code batch} as a replica does that does not lead. */
+    /** Refuses every command of {@code batch}, as a follower does. */
     void refuse(CommandBatch batch) {
         List<CommandResult> refusals = new ArrayList<>();
         for (int i = 0; i < words(batch).size(); i++) {
@@ -305,14 +307,14 @@ final class ProxyBench implements AutoCloseable {
         return new Replied(number, CommandResult.ANY_ATTEMPT, ByteString.fromArray(codec.write(List.of(value))));
     }
 
-    /** The reply to a command of {@code batch} that has changed nothing. */
+    /** Returns the reply to a read-only command of {@code batch}. */
     Replied read(CommandBatch batch, String value) throws ValueCodec.CodecException {
         return new Replied(first(batch), batch.header().attempt(), ByteString.fromArray(codec.write(List.of(value))));
     }
 
-    /** No commands have reached {@code contact}. */
+    /** Asserts that no commands have reached {@code contact}. */
     void assertNothingSentTo(String contact) {
-        settled();
+        awaitProcessed();
         TestProbe<Object> moment = kit.createTestProbe();
         moment.expectNoMessage(Duration.ofMillis(20));
         assertFalse(receivedAt(contact).stream().anyMatch(CommandBatch.class::isInstance));

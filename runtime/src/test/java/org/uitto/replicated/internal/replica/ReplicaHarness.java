@@ -51,12 +51,12 @@ import org.uitto.role.internal.RaftNotice.Committed;
 import org.uitto.role.internal.RaftNotice.LeaderChanged;
 import org.uitto.role.internal.RaftNotice.LeadershipGained;
 
-/** One replica of {@link Words} between a test that plays Raft below it and one that plays the proxies above. */
-public final class ReplicaBench implements AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
-    static final ReplicaSettings ROOMY = settings(1_000, 1_000_000, 10_000, 10_000, Long.MAX_VALUE);
+/** Runs one replica of {@link Words}. The test acts as the Raft layer below it and as the proxies above it. */
+public final class ReplicaHarness implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final ReplicaSettings DEFAULT_SETTINGS = settings(1_000, 1_000_000, 10_000, 10_000, Long.MAX_VALUE);
 
-    /** The index at which the session of the test's proxy begins. */
+    /** The index of the entry that opens the session of the test's proxy. */
     public static final long SESSION = 1;
 
     private static final long TIME_MILLIS = 1_000_000;
@@ -69,7 +69,7 @@ public final class ReplicaBench implements AutoCloseable {
     static final List<String> MEMBERS = List.of("a:1", "b:1", "c:1");
 
     private final ActorRef<ProxyInput> mailbox = kit.spawn(Behaviors.receiveMessage(input -> {
-        proxy.getRef().tell(input instanceof CommandResults answers ? handedOut(answers) : input);
+        proxy.getRef().tell(input instanceof CommandResults results ? deliverLocalReplies(results) : input);
         return Behaviors.same();
     }));
     final List<String> signals = new CopyOnWriteArrayList<>();
@@ -83,15 +83,15 @@ public final class ReplicaBench implements AutoCloseable {
     long firstUnanswered = 1;
     long term;
 
-    public ReplicaBench() throws Exception {
-        this(ROOMY);
+    public ReplicaHarness() throws Exception {
+        this(DEFAULT_SETTINGS);
     }
 
-    ReplicaBench(ReplicaSettings settings) throws Exception {
+    ReplicaHarness(ReplicaSettings settings) throws Exception {
         this(settings, ConsistencyCheckSetup.OFF);
     }
 
-    ReplicaBench(ReplicaSettings settings, ConsistencyCheckSetup comparing) throws Exception {
+    ReplicaHarness(ReplicaSettings settings, ConsistencyCheckSetup comparing) throws Exception {
         CompletableFuture<ActorRef<RaftNotice>> given = new CompletableFuture<>();
         ReplicaSetup parts = new ReplicaSetup(
                 new NodeId("a"),
@@ -114,7 +114,7 @@ public final class ReplicaBench implements AutoCloseable {
         SessionEntry opening = new SessionEntry(TIME_MILLIS, 60_000, 10);
         committed(new EntryBatch(
                 new LogPosition(1, nextIndex++), Payloads.single(EntryKind.SESSION_OPENED, opening.toBytes())));
-        settled();
+        awaitProcessed();
         signals.clear();
     }
 
@@ -134,10 +134,10 @@ public final class ReplicaBench implements AutoCloseable {
                 10);
     }
 
-    /** As a proxy does, it gives replies of this process to whom they are for. */
-    private CommandResults handedOut(CommandResults answers) {
+    /** Delivers local replies to their recipient, as a proxy does. */
+    private CommandResults deliverLocalReplies(CommandResults results) {
         List<CommandResult> rest = new ArrayList<>();
-        for (CommandResult answer : answers.results()) {
+        for (CommandResult answer : results.results()) {
             if (answer instanceof RepliedLocally here) {
                 asker.getRef().tell((String) here.reply());
                 rest.add(new Done(here.number(), here.attempt()));
@@ -145,10 +145,10 @@ public final class ReplicaBench implements AutoCloseable {
                 rest.add(answer);
             }
         }
-        return new CommandResults(rest, answers.appliedIndex());
+        return new CommandResults(rest, results.appliedIndex());
     }
 
-    /** A snapshot of {@code state} and {@code sessions} without any remarks, as version 0.1 makes it. */
+    /** Returns a snapshot of {@code state} and {@code sessions} without metadata, as version 0.1 writes it. */
     public SnapshotBytes snapshotOf(byte[] sessions, Object state) {
         Output output = new Output(256, -1);
         output.writeBytes(sessions);
@@ -166,8 +166,8 @@ public final class ReplicaBench implements AutoCloseable {
         kit.shutdownTestKit();
     }
 
-    /** This node leads from now on; its no-op is in the log and not committed. */
-    public ReplicaBench lead(long newTerm, EntryBatch... uncommitted) {
+    /** Makes this node the leader. Its no-op entry is in the log, but not committed. */
+    public ReplicaHarness lead(long newTerm, EntryBatch... uncommitted) {
         term = newTerm;
         List<EntryBatch> all = new ArrayList<>(List.of(uncommitted));
         nextIndex += all.stream().mapToLong(batch -> batch.payloads().count()).sum();
@@ -180,15 +180,15 @@ public final class ReplicaBench implements AutoCloseable {
         return new EntryBatch(new LogPosition(term, nextIndex++), Payloads.single(EntryKind.NO_OP, new byte[0]));
     }
 
-    /** An entry with the event of a word, at the next index and in {@code ofTerm}. */
-    public EntryBatch said(long ofTerm, String word) throws CodecException {
-        return said(ofTerm, word, Optional.empty());
+    /** Returns an entry with the event for {@code word}, at the next index and in {@code ofTerm}. */
+    public EntryBatch entryOf(long ofTerm, String word) throws CodecException {
+        return entryOf(ofTerm, word, Optional.empty());
     }
 
-    /** The same with the reply, as the codec has written it. */
-    EntryBatch said(long ofTerm, String word, Optional<byte[]> reply) throws CodecException {
-        BatchHeader sending = new BatchHeader(SESSION, ofTerm, 1, nextNumber, nextNumber, false);
-        CommandOrigin origin = new CommandOrigin(mailbox, sending, nextNumber++, Optional.empty(), false);
+    /** Also stores the serialized reply in the entry. */
+    EntryBatch entryOf(long ofTerm, String word, Optional<byte[]> reply) throws CodecException {
+        BatchHeader header = new BatchHeader(SESSION, ofTerm, 1, nextNumber, nextNumber, false);
+        CommandOrigin origin = new CommandOrigin(mailbox, header, nextNumber++, Optional.empty(), false);
         Output body = new Output(64, -1);
         CommandEntry.of(origin, TIME_MILLIS, reply, false).write(body);
         codec.append(new Words.Said(word), body);
@@ -203,27 +203,27 @@ public final class ReplicaBench implements AutoCloseable {
         notices.tell(new Committed(List.of(batches)));
     }
 
-    /** What the replica has proposed, as a batch of the present term. */
+    /** Returns the replica's next proposal as a batch of the current term. */
     EntryBatch proposed() {
-        Propose propose = raft.expectMessageClass(Propose.class, PATIENCE);
+        Propose propose = raft.expectMessageClass(Propose.class, TIMEOUT);
         assertEquals(term, propose.term());
         EntryBatch batch = new EntryBatch(new LogPosition(term, nextIndex), propose.payloads());
         nextIndex += propose.payloads().count();
         return batch;
     }
 
-    /** Sends commands as a proxy on this node does. Answers the number of the first. */
-    long locally(Words.Command... commands) {
+    /** Sends commands as a local proxy does, and returns the number of the first. */
+    long sendLocal(Words.Command... commands) {
         return sent(new LocalCommands(List.of((Object[]) commands)));
     }
 
-    /** Sends commands as a proxy on another system does. */
-    long fromAfar(Words.Command... commands) throws CodecException {
+    /** Sends commands as a remote proxy does. */
+    long sendRemote(Words.Command... commands) throws CodecException {
         byte[] bytes = codec.write(Arrays.asList(commands));
         return sent(new SerializedCommands(commands.length, ByteString.fromArray(bytes)));
     }
 
-    /** Sends {@code payload} as the next message. Answers the number of the first command. */
+    /** Sends {@code payload} as the next message, and returns the number of its first command. */
     long sent(ReplicaInput.CommandPayload payload) {
         long number = nextNumber;
         nextNumber += payload.count();
@@ -231,28 +231,28 @@ public final class ReplicaBench implements AutoCloseable {
         return number;
     }
 
-    /** Sends a command that has this number already once more. */
-    void again(long number, Words.Command command) throws CodecException {
+    /** Resends a command under its existing number. */
+    void resend(long number, Words.Command command) throws CodecException {
         byte[] bytes = codec.write(List.of(command));
         send(new SerializedCommands(1, ByteString.fromArray(bytes)), number, true);
     }
 
-    /** Sends a command in a message that others, sent later, have overtaken. */
-    void late(Words.Command command) {
+    /** Sends a command in a message that later messages have overtaken. */
+    void sendStale(Words.Command command) {
         nextAttempt--;
-        locally(command);
+        sendLocal(command);
     }
 
     /** Sends a command in another session. */
     void inSession(long session, Words.Command command) {
-        BatchHeader sending = new BatchHeader(session, term, nextAttempt++, 1, 1, false);
-        replica.tell(new CommandBatch(mailbox, sending, new LocalCommands(List.of(command))));
+        BatchHeader header = new BatchHeader(session, term, nextAttempt++, 1, 1, false);
+        replica.tell(new CommandBatch(mailbox, header, new LocalCommands(List.of(command))));
     }
 
-    private void send(ReplicaInput.CommandPayload payload, long number, boolean again) {
-        BatchHeader sending =
-                new BatchHeader(SESSION, term, nextAttempt++, number, Math.min(number, firstUnanswered), again);
-        replica.tell(new CommandBatch(mailbox, sending, payload));
+    private void send(ReplicaInput.CommandPayload payload, long number, boolean resend) {
+        BatchHeader header =
+                new BatchHeader(SESSION, term, nextAttempt++, number, Math.min(number, firstUnanswered), resend);
+        replica.tell(new CommandBatch(mailbox, header, payload));
     }
 
     public Words.Say say(String word) {
@@ -264,32 +264,32 @@ public final class ReplicaBench implements AutoCloseable {
     }
 
     String reply() {
-        return asker.receiveMessage(PATIENCE);
+        return asker.receiveMessage(TIMEOUT);
     }
 
-    /** The answers of one message. */
-    List<CommandResult> answers() {
-        return proxy.expectMessageClass(CommandResults.class, PATIENCE).results();
+    /** Returns the results in the next message to the proxy. */
+    List<CommandResult> results() {
+        return proxy.expectMessageClass(CommandResults.class, TIMEOUT).results();
     }
 
-    /** All that was sent to the replica before has been handled. */
-    LeaderInfo settled() {
+    /** Waits until the replica has processed all earlier messages. */
+    LeaderInfo awaitProcessed() {
         TestProbe<ProxyInput> question = kit.createTestProbe();
         replica.tell(new GetLeader(question.getRef()));
-        return question.expectMessageClass(LeaderInfo.class, PATIENCE);
+        return question.expectMessageClass(LeaderInfo.class, TIMEOUT);
     }
 
-    /** After the answers of so many messages nobody has been told anything. */
-    void assertSilenceAfterAnswers(int messages) {
+    /** Consumes {@code messages} result messages, then asserts that nothing else was sent. */
+    void assertNoMessagesAfterResults(int messages) {
         for (int i = 0; i < messages; i++) {
-            answers();
+            results();
         }
-        assertSilence();
+        assertNoMessages();
     }
 
-    /** Nobody has been told anything. */
-    public void assertSilence() {
-        settled();
+    /** Asserts that neither the caller nor the proxy has received anything. */
+    public void assertNoMessages() {
+        awaitProcessed();
         asker.expectNoMessage(MOMENT);
         proxy.expectNoMessage(MOMENT);
     }

@@ -69,8 +69,8 @@ import org.uitto.role.LogStatus;
 import org.uitto.role.PeerStatus;
 import org.uitto.wire.LayoutCheck;
 
-/** What proxies and replicas say to each other as bytes: a layout that changes needs another id. */
-class ReplicatedLayoutTest {
+/** Golden bytes of the messages between proxies and replicas. A changed format needs a new Kryo id. */
+class ReplicatedSerializationTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(ConfigFactory.parseString("""
                 pekko.actor.provider = remote
@@ -130,7 +130,9 @@ class ReplicatedLayoutTest {
         return new ReplicaStatus(group, 299, true, 3, "1a2b3c4d");
     }
 
-    /** Of a node that speaks {@code version} in a group that has agreed on {@code agreed}. */
+    /**
+     * Returns the status of a halted node that supports {@code version}, in a group that has agreed on {@code agreed}.
+     */
     private static ReplicaStatus halted(int version, int agreed) {
         GroupStatus group = new GroupStatus(
                 new GroupId("group"),
@@ -164,7 +166,7 @@ class ReplicatedLayoutTest {
                                 ref(), new BatchHeader(9, 5, 7, 300, 299, true), new SerializedCommands(2, bytes)),
                         153,
                         REF + "09" + "05" + "07" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
-                Arguments.of( // What version 0.1 reads as the same.
+                Arguments.of( // Version 0.1 reads this like the previous message.
                         new CommandBatch(
                                 ref(),
                                 new BatchHeader(9, 5, 7, 300, 299, true, true),
@@ -177,7 +179,7 @@ class ReplicatedLayoutTest {
                         new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes)),
                         159,
                         REF + "07" + "09" + "ac02" + "02" + "03" + "010203"),
-                Arguments.of( // The same.
+                Arguments.of( // Version 0.1 reads this as a batch without the flag.
                         new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes), true),
                         159,
                         REF + "8700" + "09" + "ac02" + "02" + "03" + "010203"),
@@ -204,7 +206,7 @@ class ReplicatedLayoutTest {
                                 + "0000" + "0000" + "00" + "00" + none + "00" + "00"
                                 + "00" + "00" + "00" + configuration + "00"
                                 + "00" + none + "00" + "01" + "646973eb" + "00" + "00" + "00" + "81"),
-                Arguments.of( // What version 0.1 reads as the same.
+                Arguments.of( // Version 0.1 reads this like the previous message.
                         halted(3, 2),
                         155,
                         "67726f75f0" + "6eb1" + "808000" + "48414c5445c4" + "00" + none + none
@@ -282,9 +284,8 @@ class ReplicatedLayoutTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    @DisplayName("L4 a message stands in the bytes in which it was first written")
-    void aMessageStandsInTheBytesInWhichItWasFirstWritten(Object message, int id, String hex)
-            throws KryoSerializationException {
+    @DisplayName("L4 a message matches its golden bytes")
+    void matchesTheGoldenBytes(Object message, int id, String hex) throws KryoSerializationException {
         check.golden(message, id, hex);
     }
 
@@ -296,12 +297,12 @@ class ReplicatedLayoutTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void damagedBytesAreAnErrorOrAMessage(Object message, int id, String hex) throws KryoSerializationException {
+    void corruptBytesYieldAnErrorOrAMessage(Object message, int id, String hex) throws KryoSerializationException {
         check.mutations(message, id);
     }
 
     @Test
-    void commandsThatStayInThisProcessAreNeverWritten() {
+    void localCommandsAreNeverSerialized() {
         CommandBatch local =
                 new CommandBatch(ref(), new BatchHeader(1, 1, 1, 1, 1, false), new LocalCommands(List.of("command")));
 

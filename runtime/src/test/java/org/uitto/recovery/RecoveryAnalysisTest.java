@@ -24,8 +24,8 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.LogStatus;
 
-/** When a group may begin again, and with whose data. */
-class FindingsTest {
+/** Tests when a group can be recovered after losing its quorum, and from which node's data. */
+class RecoveryAnalysisTest {
     private static final GroupId GROUP = new GroupId("one");
     private static final Configuration FIVE = Configuration.of(nodes("a", "b", "c", "d", "e"));
 
@@ -35,7 +35,7 @@ class FindingsTest {
         return nodes;
     }
 
-    private static Reply answer(String node, Role role, long lastIndex, Configuration members, String trouble) {
+    private static Reply reply(String node, Role role, long lastIndex, Configuration members, String trouble) {
         LogPosition last = lastIndex == 0 ? LogPosition.ZERO : new LogPosition(1, lastIndex);
         return new Reply(
                 node + ":1",
@@ -57,120 +57,119 @@ class FindingsTest {
                         Optional.of(trouble).filter(words -> !words.isEmpty())));
     }
 
-    private static Reply answer(String node, Role role, long lastIndex) {
-        return answer(node, role, lastIndex, FIVE, "");
+    private static Reply reply(String node, Role role, long lastIndex) {
+        return reply(node, role, lastIndex, FIVE, "");
     }
 
-    private static RecoveryAnalysis findings(Set<NodeId> lost, Reply... answers) {
-        return new RecoveryAnalysis(GROUP, List.of(answers), lost);
+    private static RecoveryAnalysis analysis(Set<NodeId> lost, Reply... replies) {
+        return new RecoveryAnalysis(GROUP, List.of(replies), lost);
     }
 
     @Test
-    void theLongestLogIsTheOneToBeginWith() {
-        RecoveryAnalysis findings =
-                findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), answer("b", Role.PRE_CANDIDATE, 8));
+    void recoversFromTheLongestLog() {
+        RecoveryAnalysis analysis =
+                analysis(nodes("c", "d", "e"), reply("a", Role.CANDIDATE, 7), reply("b", Role.PRE_CANDIDATE, 8));
 
-        assertEquals(Optional.empty(), findings.problem());
+        assertEquals(Optional.empty(), analysis.problem());
         assertEquals(
                 List.of(new NodeId("b"), new NodeId("a")),
-                findings.survivors().stream().map(Reply::node).toList());
+                analysis.survivors().stream().map(Reply::node).toList());
     }
 
     @Test
-    void whoeverStillReadsItsDataIsWaitedFor() {
-        Reply reading = answer("b", Role.RECOVERING, 0);
+    void waitsForANodeThatIsStillLoading() {
+        Reply reading = reply("b", Role.RECOVERING, 0);
 
-        RecoveryAnalysis findings = findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), reading);
-        assertTrue(findings.isSettling());
-        assertTrue(findings.problem().orElseThrow().contains("still loading"));
-        assertTrue(findings(nodes("b", "c", "d", "e"), reading)
+        RecoveryAnalysis analysis = analysis(nodes("c", "d", "e"), reply("a", Role.CANDIDATE, 7), reading);
+        assertTrue(analysis.isSettling());
+        assertTrue(analysis.problem().orElseThrow().contains("still loading"));
+        assertTrue(analysis(nodes("b", "c", "d", "e"), reading)
                 .problem()
                 .orElseThrow()
                 .contains("Wait"));
     }
 
     @Test
-    void whoeverHasHaltedWithLaterDataIsNotPassedOver() {
-        Reply halted = answer("b", Role.HALTED, 9, FIVE, "The journal has failed");
-        Reply best = answer("a", Role.CANDIDATE, 7);
+    void doesNotIgnoreAHaltedNodeWithNewerData() {
+        Reply halted = reply("b", Role.HALTED, 9, FIVE, "The journal has failed");
+        Reply best = reply("a", Role.CANDIDATE, 7);
 
-        assertTrue(findings(nodes("c", "d", "e"), best, halted)
+        assertTrue(analysis(nodes("c", "d", "e"), best, halted)
                 .problem()
                 .orElseThrow()
                 .contains("The journal has failed"));
-        assertTrue(findings(nodes("b", "c", "d", "e"), best, halted)
+        assertTrue(analysis(nodes("b", "c", "d", "e"), best, halted)
                 .problem()
                 .orElseThrow()
                 .contains("up to entry 9"));
-        Reply older = answer("b", Role.HALTED, 6, FIVE, "The journal has failed");
+        Reply older = reply("b", Role.HALTED, 6, FIVE, "The journal has failed");
         assertEquals(
                 Optional.empty(),
-                findings(nodes("b", "c", "d", "e"), best, older).problem());
+                analysis(nodes("b", "c", "d", "e"), best, older).problem());
     }
 
     @Test
-    void aStateThatIsWrongIsNotBegunWith() {
-        Reply wrong = answer("a", Role.CANDIDATE, 7, FIVE, "Its state differs.");
+    void doesNotRecoverFromADivergedState() {
+        Reply wrong = reply("a", Role.CANDIDATE, 7, FIVE, "Its state differs.");
 
-        assertTrue(findings(nodes("b", "c", "d", "e"), wrong)
+        assertTrue(analysis(nodes("b", "c", "d", "e"), wrong)
                 .problem()
                 .orElseThrow()
                 .contains("Its state differs."));
-        RecoveryAnalysis findings = findings(nodes("c", "d", "e"), wrong, answer("b", Role.CANDIDATE, 7));
-        assertEquals(Optional.empty(), findings.problem());
-        assertEquals(new NodeId("b"), findings.survivors().get(0).node());
+        RecoveryAnalysis analysis = analysis(nodes("c", "d", "e"), wrong, reply("b", Role.CANDIDATE, 7));
+        assertEquals(Optional.empty(), analysis.problem());
+        assertEquals(new NodeId("b"), analysis.survivors().get(0).node());
     }
 
     @Test
-    void nodesWithEmptyDisksAreNoMajority() {
+    void nodesWithEmptyDisksDoNotFormAQuorum() {
         assertEquals(
                 Optional.empty(),
-                findings(
+                analysis(
                                 nodes("b", "c", "d", "e"),
-                                answer("a", Role.CANDIDATE, 7),
-                                answer("b", Role.NEWCOMER, 0),
-                                answer("c", Role.NEWCOMER, 0))
+                                reply("a", Role.CANDIDATE, 7),
+                                reply("b", Role.NEWCOMER, 0),
+                                reply("c", Role.NEWCOMER, 0))
                         .problem());
     }
 
     @Test
-    void aRecoveryThatWasInterruptedIsFinished() {
+    void resumesAnInterruptedRecovery() {
         SortedMap<NodeId, Member> both = new TreeMap<>();
         nodes("a", "b").forEach(node -> both.put(node, Member.at(node + ":1")));
         Configuration alone = LogRewriter.initialConfiguration(new NodeId("a"), StorageId.drawn(7), both);
-        Reply begun = answer("a", Role.LEADER, 20_000, alone, "");
+        Reply begun = reply("a", Role.LEADER, 20_000, alone, "");
 
-        RecoveryAnalysis findings =
-                findings(nodes("c", "d", "e"), begun, answer("b", Role.HALTED, 9, FIVE, "Given up"));
+        RecoveryAnalysis analysis = analysis(nodes("c", "d", "e"), begun, reply("b", Role.HALTED, 9, FIVE, "Given up"));
         assertEquals(
                 List.of(new NodeId("a"), new NodeId("b")),
-                findings.interruptedRecovery().stream().map(Reply::node).toList());
+                analysis.interruptedRecovery().stream().map(Reply::node).toList());
         assertEquals(
                 List.of(),
-                findings(nodes(), begun, answer("b", Role.NEWCOMER, 0, alone, ""))
+                analysis(nodes(), begun, reply("b", Role.NEWCOMER, 0, alone, ""))
                         .interruptedRecovery());
     }
 
     @Test
     void aNodeOfAnotherGroupDoesNotCompleteAMajority() {
         String conflict = "another group of this name is running on node a";
-        RecoveryAnalysis findings = findings(
+        RecoveryAnalysis analysis = analysis(
                 nodes("d", "e"),
-                answer("a", Role.CANDIDATE, 7),
-                answer("b", Role.CANDIDATE, 7),
-                answer("c", Role.CANDIDATE, 90, FIVE, conflict));
+                reply("a", Role.CANDIDATE, 7),
+                reply("b", Role.CANDIDATE, 7),
+                reply("c", Role.CANDIDATE, 90, FIVE, conflict));
 
-        assertEquals(Optional.of("Node c reports that " + conflict), findings.problem());
-        assertFalse(findings.hasQuorum());
+        assertEquals(Optional.of("Node c reports that " + conflict), analysis.problem());
+        assertFalse(analysis.hasQuorum());
     }
 
     @Test
-    void aNodeThatHasHaltedDoesNotSayWhoTheMembersAre() {
-        Reply left = answer("x", Role.HALTED, 90, Configuration.of(nodes("x", "y", "z")), "Given up");
+    void ignoresTheConfigurationOfAHaltedNode() {
+        Reply left = reply("x", Role.HALTED, 90, Configuration.of(nodes("x", "y", "z")), "Given up");
 
         assertEquals(
                 Optional.empty(),
-                findings(nodes("b", "c", "d", "e"), left, answer("a", Role.CANDIDATE, 7))
+                analysis(nodes("b", "c", "d", "e"), left, reply("a", Role.CANDIDATE, 7))
                         .problem());
     }
 }

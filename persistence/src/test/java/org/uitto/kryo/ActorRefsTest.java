@@ -76,8 +76,8 @@ final class ActorRefsTest {
 
     @Test
     void carriesReferencesOverTheNetworkAndBack() {
-        ActorRef<Messages.Small> echo =
-                atHome(there.systemActorOf(Behaviors.receiveMessage(ActorRefsTest::reply), "echo", Props.empty()));
+        ActorRef<Messages.Small> echo = seenFromHere(
+                there.systemActorOf(Behaviors.receiveMessage(ActorRefsTest::reply), "echo", Props.empty()));
         TestProbe<String> probe = kit.createTestProbe(String.class);
 
         for (int i = 0; i < 3; i++) {
@@ -88,8 +88,8 @@ final class ActorRefsTest {
 
     @Test
     void carriesTheReferenceOfAnAsk() throws Exception {
-        ActorRef<Messages.Small> echo =
-                atHome(there.systemActorOf(Behaviors.receiveMessage(ActorRefsTest::reply), "asked", Props.empty()));
+        ActorRef<Messages.Small> echo = seenFromHere(
+                there.systemActorOf(Behaviors.receiveMessage(ActorRefsTest::reply), "asked", Props.empty()));
 
         for (int i = 0; i < 3; i++) {
             int number = i;
@@ -106,7 +106,7 @@ final class ActorRefsTest {
 
     @Test
     void readsRemoteReferencesAgain() throws Exception {
-        ActorRef<Object> remote = atHome(there.systemActorOf(Behaviors.ignore(), "sink", Props.empty()));
+        ActorRef<Object> remote = seenFromHere(there.systemActorOf(Behaviors.ignore(), "sink", Props.empty()));
 
         assertEquals(new Messages.Holder(remote), roundTrip(new Messages.Holder(remote)));
         assertEquals(new Messages.Holder(List.of(remote)), roundTrip(new Messages.Holder(List.of(remote))));
@@ -129,7 +129,7 @@ final class ActorRefsTest {
     }
 
     @Test
-    void doesNotTakeAStoppedActorForALaterOneOfItsName() throws Exception {
+    void distinguishesAStoppedActorFromItsSuccessor() throws Exception {
         ActorRef<String> first = kit.spawn(Behaviors.<String>ignore(), "reborn");
         byte[] bytes = codec.toBytes(new Messages.Small("a", 1, first));
         codec.fromBytes(1000, bytes, 0, bytes.length);
@@ -143,7 +143,7 @@ final class ActorRefsTest {
     }
 
     @Test
-    void carriesAnAskFromItsHomeByItsName() throws Exception {
+    void compressesThePathOfAnAskReference() throws Exception {
         KryoCodec theirs = KryoCodec.get(there);
         AskHome home = AskHome.of(kit.createTestProbe(Object.class).getRef());
         AskHome seenFromThere =
@@ -173,7 +173,7 @@ final class ActorRefsTest {
     }
 
     @Test
-    void writesWhoeverIsNoAskInFullOnceInARun() throws Exception {
+    void writesOtherReferencesInFullOncePerBatch() throws Exception {
         Messages.Small small =
                 new Messages.Small("a", 1, kit.createTestProbe(String.class).getRef());
         int fullBytes = codec.toBytes(small).length;
@@ -193,7 +193,7 @@ final class ActorRefsTest {
     }
 
     @Test
-    void refusesAReferenceThatTheRunLacks() throws Exception {
+    void rejectsADanglingBackReference() throws Exception {
         Messages.Small small =
                 new Messages.Small("a", 1, kit.createTestProbe(String.class).getRef());
         AskHome home = AskHome.of(small.replyTo());
@@ -225,7 +225,7 @@ final class ActorRefsTest {
     }
 
     @Test
-    void refusesAnAskOfUnknownHome() {
+    void rejectsACompressedAskPathWithoutAnAddress() {
         Output output = new Output(100);
         output.writeByte(1); // component
         output.writeByte(80 + 1);
@@ -248,8 +248,8 @@ final class ActorRefsTest {
         return codec.fromBytes(codec.idOf(object), bytes, 0, bytes.length);
     }
 
-    /** The same actor as it is seen from the other system. */
-    private <T> ActorRef<T> atHome(ActorRef<T> ref) {
+    /** Resolves an actor of the other system in the local one. */
+    private <T> ActorRef<T> seenFromHere(ActorRef<T> ref) {
         return ActorRefResolver.get(here)
                 .resolveActorRef(ActorRefResolver.get(there).toSerializationFormat(ref));
     }

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Classes that have changed since their objects were written. What stands for a class is its id, so the next version of a class is
- * here another one under the same id.
+ * Tests schema evolution. A class is identified by its id, so another class under the same id acts as its next version.
  */
 final class ChangedClassTest {
     private static final Map<List<Class<?>>, ActorSystem> SYSTEMS = new ConcurrentHashMap<>();
@@ -199,7 +198,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void whatWouldBeLostOrMisreadIsRefused() {
+    void rejectsChangesThatWouldLoseOrMisreadData() {
         assertRefused(new Shelf(), ShelfSorted.class, "The field pieces", "java.util.TreeMap", "java.util.HashMap");
         assertRefused(
                 with(Counts.class, Level.class),
@@ -209,7 +208,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void theOneObjectOfAClassStaysTheOne() {
+    void preservesSingletonIdentity() {
         assertSame(Idle.INSTANCE, read(Idle.INSTANCE, Idle.class));
         assertEquals(Lively.class, read(new Lively(), Lively.class).getClass());
     }
@@ -217,7 +216,7 @@ final class ChangedClassTest {
     record Box(List<Object> things) implements KryoSerializable {}
 
     @Test
-    void equalValuesHaveEqualBytesWhateverOthersOfTheirClassHold() {
+    void bytesDoNotDependOnEarlierValues() {
         ActorSystem system = with(Box.class, Paid.class);
         Box empty = new Box(List.of());
         Serializer serializer = SerializationExtension.get(system).findSerializerFor(empty);
@@ -229,7 +228,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void whatWasAddedAnywhereGetsItsDefault() {
+    void addedComponentsGetDefaultValues() {
         assertEquals(
                 new PaidWithDiscount(10_000, Optional.empty(), 0, 250, null),
                 read(new Paid(10_000, 250), PaidWithDiscount.class));
@@ -244,13 +243,13 @@ final class ChangedClassTest {
     }
 
     @Test
-    void whatIsGoneIsLeftOut() {
+    void skipsRemovedComponents() {
         assertEquals(new PaidNet(10_000), read(new Paid(10_000, 250), PaidNet.class));
         assertEquals(new Paid(1, 4), read(new PaidWithDiscount(1, Optional.of("summer"), 3, 4, "note"), Paid.class));
     }
 
     @Test
-    void anotherNameIsRefusedUntilItIsSaidWhatItMeans() {
+    void renamedComponentRequiresAnAnnotation() {
         assertRefused(
                 new Paid(10_000, 250),
                 PaidCharge.class,
@@ -262,7 +261,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void whoeverHasTheOldNameKnowsTheNewOneByIt() {
+    void oldClassReadsARenamedComponent() {
         assertEquals(new Paid(10_000, 250), read(new PaidFormerlyFee(10_000, 250), Paid.class));
         assertEquals(new Paid(10_000, 0), read(new PaidWithoutFee(10_000, 250), Paid.class));
     }
@@ -276,7 +275,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void aWiderTypeOfCollectionIsTheSameKind() {
+    void collectionTypeMayBeWidened() {
         assertEquals(new NumbersCounted(List.of(1, 2), 0), read(new Numbers(List.of(1, 2)), NumbersCounted.class));
     }
 
@@ -307,7 +306,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void whatIsLeftOutMayHoldClassesThatAreGone() {
+    void skippedComponentsMayContainRemovedClasses() {
         Paid paid = new Paid(10_000, 250);
         Unheard unheard =
                 new Unheard(1, Level.HIGH, List.of("a", new Unheard(2, Level.LOW, List.of()), Optional.of(3L)));
@@ -368,7 +367,7 @@ final class ChangedClassTest {
         String owner;
     }
 
-    /** What the first release has written of a class, see {@link #with}. */
+    /** Deserializes bytes that the first release wrote; see {@link #with}. */
     private static Object readReleased(String hex, int id, @Nullable Class<?>... types) throws Exception {
         byte[] bytes = HexFormat.of().parseHex(hex);
         return ((KryoSerializer) SerializationExtension.get(with(types)).serializerFor(Paid.class))
@@ -376,7 +375,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void whatTheFirstReleaseHasWrittenIsRead() throws Exception {
+    void readsDataOfTheFirstRelease() throws Exception {
         assertEquals(new Paid(10_000, 250), readReleased("02a09c01f403", 2000, Paid.class));
         assertEquals(
                 new Invoice("i", List.of(new Paid(1, 2)), Map.of("a", new Paid(3, 4)), Optional.of(new Paid(5, 6))),
@@ -387,7 +386,7 @@ final class ChangedClassTest {
     }
 
     @Test
-    void whatTheFirstReleaseHasWrittenMayLackComponentsAtItsEnd() throws Exception {
+    void firstReleaseDataMayLackTrailingComponents() throws Exception {
         assertEquals(new PaidThenTip(10_000, 250, 0), readReleased("02a09c01f403", 2000, PaidThenTip.class));
         assertThrows(UnreadableBytesException.class, () -> readReleased("02a09c01f403", 2000, PaidNet.class));
     }
@@ -395,7 +394,7 @@ final class ChangedClassTest {
     record PaidThenTip(long net, long fee, long tip) implements KryoSerializable {}
 
     @Test
-    void theValueItselfStandsAsTheFirstReleaseReadsIt() throws Exception {
+    void valueBytesAreCompatibleWithTheFirstRelease() throws Exception {
         KryoCodec codec = KryoCodec.get(with(Paid.class));
 
         assertEquals("02a09c01f403", HexFormat.of().formatHex(codec.toBytes(new Paid(10_000, 250))));
@@ -405,7 +404,7 @@ final class ChangedClassTest {
     record Sealed(byte[] bytes) implements KryoSerializable {}
 
     @Test
-    void whatWasWrittenBeforeMayBePartOfAnother() throws Exception {
+    void serializedValueMayBeNestedInAnother() throws Exception {
         ActorSystem system = with(Sealed.class, Paid.class);
         Serializer serializer = SerializationExtension.get(system).serializerFor(Paid.class);
         byte[] inner = serializer.toBinary(new Paid(1, 2));

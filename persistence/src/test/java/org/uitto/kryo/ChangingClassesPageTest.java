@@ -35,11 +35,11 @@ final class ChangingClassesPageTest {
     @TempDir
     private Path folder = Path.of("");
 
-    /** One side of a line: its class Holder has the declared classes in it. */
+    /** The old or new version of a table row; {@code holder} encloses the declared classes. */
     private record Version(List<Class<?>> classes, Class<?> holder) {}
 
     @TestFactory
-    List<DynamicTest> eachLineIsReadAsThePageSays() throws IOException {
+    List<DynamicTest> eachTableRowBehavesAsDocumented() throws IOException {
         List<DynamicTest> tests = new ArrayList<>();
         for (String line : Files.readAllLines(Path.of("../docs/guide/schema-evolution.md"))) {
             Matcher row = ROW.matcher(line);

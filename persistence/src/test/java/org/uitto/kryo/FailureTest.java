@@ -18,7 +18,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** What is said when an object cannot be written or bytes cannot be read. */
+/** Tests the error messages of serialization and deserialization. */
 final class FailureTest extends CodecTest {
     @Test
     void namesTheUnregisteredClassAndTheLineToAdd() {
@@ -44,7 +44,7 @@ final class FailureTest extends CodecTest {
         UnregisteredClassException failure =
                 assertThrows(UnregisteredClassException.class, () -> codec.toBytes(message));
 
-        assertSays(
+        assertMessageContains(
                 failure,
                 "(at lines of org.uitto.kryo.Messages$Order -> element 1 -> note of org.uitto.kryo.Messages$Line)");
     }
@@ -53,23 +53,24 @@ final class FailureTest extends CodecTest {
     void givesOtherAdviceWhereARegistrationWouldNotHelp() {
         Runnable lambda = () -> {};
 
-        assertSays(assertThrows(UnregisteredClassException.class, () -> codec.toBytes(lambda)), "use a named class");
-        assertSays(
+        assertMessageContains(
+                assertThrows(UnregisteredClassException.class, () -> codec.toBytes(lambda)), "use a named class");
+        assertMessageContains(
                 assertThrows(
                         UnregisteredClassException.class,
                         () -> codec.toBytes(new ArrayList<>(List.of(1, 2)).subList(0, 1))),
                 "List.copyOf");
-        assertSays(
+        assertMessageContains(
                 assertThrows(UnregisteredClassException.class, () -> codec.toBytes(new Messages.Small[0])),
                 "\"org.uitto.kryo.Messages$Small[]\" = 1016");
     }
 
     @Test
-    void findsAnObjectThatHoldsItself() {
+    void detectsAReferenceCycle() {
         List<Object> cycle = new ArrayList<>();
         cycle.add(cycle);
 
-        assertSays(
+        assertMessageContains(
                 assertThrows(UnwritableObjectException.class, () -> codec.toBytes(cycle)),
                 "uitto.kryo.limits.max-depth = 256",
                 "Does it contain a reference cycle?");
@@ -90,16 +91,16 @@ final class FailureTest extends CodecTest {
         try {
             KryoCodec limited = KryoCodec.get(small);
 
-            assertSays(
+            assertMessageContains(
                     assertThrows(UnwritableObjectException.class, () -> limited.toBytes("x".repeat(101))),
                     "uitto.kryo.limits.max-message-bytes = 100");
-            assertSays(
+            assertMessageContains(
                     assertThrows(UnwritableObjectException.class, () -> limited.toBytes(new byte[11])),
                     "uitto.kryo.limits.max-collection-size = 10");
-            assertSays(
+            assertMessageContains(
                     assertThrows(UnreadableBytesException.class, () -> limited.fromBytes(10, new byte[101], 0, 101)),
                     "uitto.kryo.limits.max-message-bytes = 100");
-            assertSays(
+            assertMessageContains(
                     assertThrows(
                             UnreadableBytesException.class,
                             () -> limited.fromBytes(10, HexFormat.of().parseHex("0b" + "00".repeat(11)), 0, 12)),
@@ -110,45 +111,46 @@ final class FailureTest extends CodecTest {
     }
 
     @Test
-    void passesOnWhatAnAccessorThrew() {
+    void reportsTheExceptionOfAnAccessor() {
         UnwritableObjectException failure =
                 assertThrows(UnwritableObjectException.class, () -> codec.toBytes(new Messages.Failing("a")));
 
-        assertSays(failure, "no value today", "value of org.uitto.kryo.Messages$Failing");
+        assertMessageContains(failure, "no value today", "value of org.uitto.kryo.Messages$Failing");
     }
 
     @Test
-    void saysWhichClassIsMissingWhereAnObjectNeedsIt() {
+    void namesAClassMissingFromTheClassPath() {
         UnwritableObjectException failure =
                 assertThrows(UnwritableObjectException.class, () -> codec.toBytes(new Messages.Failing("unlinked")));
 
-        assertSays(failure, "NoClassDefFoundError: gone/Helper");
+        assertMessageContains(failure, "NoClassDefFoundError: gone/Helper");
     }
 
     @Test
-    void refusesBytesBehindTheObject() {
-        assertSays(unreadable(5, "0200"), "have 1 trailing bytes");
+    void rejectsTrailingBytes() {
+        assertMessageContains(unreadable(5, "0200"), "have 1 trailing bytes");
     }
 
     @Test
-    void refusesAnIdThatNobodyHas() {
-        assertSays(unreadable(999, "00"), "No class has the id 999", "uitto.kryo.registrations");
-        assertSays(unreadable(1003, "01ff07"), "No class has the id 1022", "value of org.uitto.kryo.Messages$Holder");
+    void rejectsAnUnknownClassId() {
+        assertMessageContains(unreadable(999, "00"), "No class has the id 999", "uitto.kryo.registrations");
+        assertMessageContains(
+                unreadable(1003, "01ff07"), "No class has the id 1022", "value of org.uitto.kryo.Messages$Holder");
     }
 
     @Test
     void refusesAConstantThatIsNotInTheEnum() {
-        assertSays(unreadable(1002, "53544f4ecb"), "Messages$Suit has no constant");
+        assertMessageContains(unreadable(1002, "53544f4ecb"), "Messages$Suit has no constant");
     }
 
     @Test
     void refusesWhatTheConstructorOfARecordRefuses() {
-        assertSays(unreadable(1012, "0100"), "not positive: 0");
+        assertMessageContains(unreadable(1012, "0100"), "not positive: 0");
     }
 
     @Test
     void refusesAValueOfTheWrongClass() {
-        assertSays(unreadable(1004, "0581" + "0602" + "00" + "00" + "00"), "Messages$Order rejected");
+        assertMessageContains(unreadable(1004, "0581" + "0602" + "00" + "00" + "00"), "Messages$Order rejected");
     }
 
     @Test
@@ -175,11 +177,11 @@ final class FailureTest extends CodecTest {
     }
 
     @Test
-    void letsNothingOfAnEarlierStringIntoALaterOne() {
+    void errorDoesNotLeakAnEarlierString() {
         assertFalse(messageOf(() -> {
                     codec.fromBytes(
                             9, codec.toBytes("secret€".repeat(9)), 0, codec.toBytes("secret€".repeat(9)).length);
-                    // Four characters, of which the second byte begins none.
+                    // Four characters; the second byte is not a valid start of a character.
                     codec.fromBytes(9, HexFormat.of().parseHex("8561bf6262"), 0, 5);
                 })
                 .contains("secret"));
@@ -195,7 +197,7 @@ final class FailureTest extends CodecTest {
         return assertThrows(UnreadableBytesException.class, () -> codec.fromBytes(id, bytes, 0, bytes.length));
     }
 
-    private static void assertSays(Exception failure, String... parts) {
+    private static void assertMessageContains(Exception failure, String... parts) {
         String message = String.valueOf(failure.getMessage());
         for (String part : parts) {
             assertTrue(message.contains(part), () -> "\"" + part + "\" is not in: " + message);

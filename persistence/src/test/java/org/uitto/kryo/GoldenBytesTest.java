@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Layouts are durable: a line here is never changed, since journals hold such bytes. A new layout is a new id and line. */
+/**
+ * Serialized formats are durable: never change a line here, because journals contain these bytes. A new format needs a
+ * new id and a new line.
+ */
 final class GoldenBytesTest extends CodecTest {
     /** Name of the value, id, bytes. */
     private static final String LAYOUTS = """
@@ -108,7 +111,7 @@ final class GoldenBytesTest extends CodecTest {
 
     @ParameterizedTest
     @MethodSource("layouts")
-    void writesTheSameBytesForEver(Layout layout) throws Exception {
+    void writesTheGoldenBytes(Layout layout) throws Exception {
         Object value = Objects.requireNonNull(VALUES.get(layout.name));
 
         assertEquals(layout.id, codec.idOf(value));
@@ -117,7 +120,7 @@ final class GoldenBytesTest extends CodecTest {
 
     @ParameterizedTest
     @MethodSource("layouts")
-    void readsTheSameBytesForEver(Layout layout) throws Exception {
+    void readsTheGoldenBytes(Layout layout) throws Exception {
         Object value = Objects.requireNonNull(VALUES.get(layout.name));
         byte[] bytes = HexFormat.of().parseHex(layout.hex);
 

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bytes that no node wrote: they are refused with a typed exception, and allocate no more than bytes of their number may. */
+/** Malformed input is rejected with a typed exception, and allocation is bounded by the input size. */
 final class HostileBytesTest extends CodecTest {
     /** For the exception with its stack trace and message, and for what one context needs at most the first time. */
     private static final long ALLOCATION_BASE_BYTES = 256 * 1024;
 
-    /** A byte can stand for an object: an empty ArrayDeque takes 2 and makes about 100. */
+    /** One byte can encode an object: an empty ArrayDeque takes 2 bytes and allocates about 100. */
     private static final long ALLOCATION_PER_BYTE = 128;
 
     private static final int CASES = 100_000;
@@ -40,7 +40,7 @@ final class HostileBytesTest extends CodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {65, 68})
-    void refusesACountBehindAComparator(int id) throws Exception {
+    void rejectsAnExcessiveCountAfterAComparator(int id) throws Exception {
         assertRefused(id, bytes(out -> {
             out.writeByte(0);
             out.writeVarInt(Integer.MAX_VALUE, true);
@@ -49,7 +49,7 @@ final class HostileBytesTest extends CodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {69, 70})
-    void refusesACountBehindAnEnum(int id) throws Exception {
+    void rejectsAnExcessiveCountAfterAnEnumClass(int id) throws Exception {
         assertRefused(id, bytes(out -> {
             out.writeVarInt(1003, true);
             out.writeVarInt(Integer.MAX_VALUE, true);
@@ -85,8 +85,8 @@ final class HostileBytesTest extends CodecTest {
     }
 
     @Test
-    void doesNotAddUpWhatNestedCountsClaim() throws Exception {
-        // Each of 250 lists in each other claims as many elements as there are bytes behind it.
+    void nestedCountsDoNotMultiplyAllocation() throws Exception {
+        // Each of 250 nested lists claims as many elements as there are remaining bytes.
         byte[] nested = bytes(out -> {
             for (int i = 0; i < 250; i++) {
                 out.writeVarInt(900_000, true);
@@ -99,7 +99,7 @@ final class HostileBytesTest extends CodecTest {
     }
 
     @Test
-    void survivesRandomDamage() throws Exception {
+    void survivesRandomCorruption() throws Exception {
         List<Object> values = new ArrayList<>(GoldenValues.all().values());
         values.add(new Messages.Small("key", 1, system.ignoreRef()));
         values.add(new Messages.Holder(
@@ -108,7 +108,7 @@ final class HostileBytesTest extends CodecTest {
         long worst = 0;
         for (int i = 0; i < CASES; i++) {
             Object value = values.get(random.nextInt(values.size()));
-            byte[] bytes = damaged(codec.toBytes(value), random);
+            byte[] bytes = corrupted(codec.toBytes(value), random);
             int id = random.nextInt(8) == 0 ? random.nextInt(100) : codec.idOf(value);
             worst = Math.max(worst, allocatedBeyondBound(i, id, bytes));
         }
@@ -116,7 +116,7 @@ final class HostileBytesTest extends CodecTest {
     }
 
     @Test
-    void survivesBytesThatWereNeverAMessage() throws Exception {
+    void survivesRandomBytes() throws Exception {
         Random random = new Random(42);
         int[] ids = IntStream.concat(IntStream.range(1, 100), IntStream.range(1000, 1016))
                 .toArray();
@@ -130,8 +130,8 @@ final class HostileBytesTest extends CodecTest {
     }
 
     /**
-     * How many bytes more than it may reading allocated; it may fail, but only with a typed exception. Read twice at need,
-     * because what the JDK allocates once, such as its time zones, is not the bytes' doing.
+     * Returns how many bytes deserialization allocated beyond the bound; it may fail, but only with a typed exception.
+     * Retries once, because one-time JDK allocations, such as time zones, are not caused by the input.
      */
     private long allocatedBeyondBound(int round, int id, byte[] bytes) {
         long bound = ALLOCATION_BASE_BYTES + ALLOCATION_PER_BYTE * bytes.length;
@@ -147,7 +147,7 @@ final class HostileBytesTest extends CodecTest {
         try {
             codec.fromBytes(id, bytes, 0, bytes.length);
         } catch (KryoSerializationException expected) {
-            // Refused, as it should be unless the damage made another valid message.
+            // Expected, unless the corruption produced another valid message.
         } catch (RuntimeException | Error e) {
             fail("case " + round + ", id " + id + ", " + Arrays.toString(bytes), e);
         }
@@ -162,18 +162,19 @@ final class HostileBytesTest extends CodecTest {
         assertTrue(allocated < bound, () -> "allocated " + allocated + " bytes for " + bytes.length);
     }
 
-    private static byte[] damaged(byte[] bytes, Random random) {
-        byte[] damaged = Arrays.copyOf(bytes, random.nextInt(4) == 0 ? random.nextInt(bytes.length + 8) : bytes.length);
+    private static byte[] corrupted(byte[] bytes, Random random) {
+        byte[] corrupted =
+                Arrays.copyOf(bytes, random.nextInt(4) == 0 ? random.nextInt(bytes.length + 8) : bytes.length);
         int changes = random.nextInt(4);
-        for (int i = 0; i < changes && damaged.length > 0; i++) {
-            int at = random.nextInt(damaged.length);
-            damaged[at] = switch (random.nextInt(3)) {
+        for (int i = 0; i < changes && corrupted.length > 0; i++) {
+            int at = random.nextInt(corrupted.length);
+            corrupted[at] = switch (random.nextInt(3)) {
                 case 0 -> (byte) random.nextInt(256);
-                case 1 -> (byte) (damaged[at] ^ (1 << random.nextInt(8)));
+                case 1 -> (byte) (corrupted[at] ^ (1 << random.nextInt(8)));
                 default -> (byte) 0xff;
             };
         }
-        return damaged;
+        return corrupted;
     }
 
     private interface Writer {

@@ -24,7 +24,7 @@ final class KryoContextTest {
     }
 
     @Test
-    void givesLargeBuffersBackAndKeepsSmallOnes() {
+    void releasesLargeBuffersAndKeepsSmallOnes() {
         KryoContext context = new KryoContext(kryo(), MAX_MESSAGE_BYTES);
         int heldAtFirst = context.heldBytes();
 

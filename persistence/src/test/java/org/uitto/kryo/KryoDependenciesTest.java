@@ -11,7 +11,7 @@ final class KryoDependenciesTest {
     private final JavaClasses classes = new ClassFileImporter().importPackages("org.uitto.kryo");
 
     @Test
-    void knowsNothingElseOfUitto() {
+    void doesNotDependOnTheRestOfUitto() {
         noClasses()
                 .should()
                 .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("org.uitto..")

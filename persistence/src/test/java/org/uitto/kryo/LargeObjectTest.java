@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** What is larger than allowed is refused before there are bytes of all of it. */
+/** An oversized object is rejected before it is fully serialized. */
 final class LargeObjectTest extends CodecTest {
     private static final SizeLimit LIMIT = new SizeLimit(200_000, "the.setting");
     private static final String LARGE = "x".repeat(60 << 20);
@@ -59,7 +59,7 @@ final class LargeObjectTest extends CodecTest {
     }
 
     @Test
-    void theLimitIsExactAndGoesForOneObject() throws Exception {
+    void limitIsExactAndAppliesPerObject() throws Exception {
         KryoSerializer serializer = serializer();
         Messages.Holder object = new Messages.Holder("y".repeat(10_000));
         int length = serializer.toPieces(object).length();

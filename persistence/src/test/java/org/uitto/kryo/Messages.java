@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** What the tests of this package send. */
+/** Message classes for the tests of this package. */
 public final class Messages {
     private Messages() {}
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.kryo.internal.builtin.InlineSerializer;
 
-/** What stops an actor system from starting, and what does not. */
+/** Tests which registrations prevent an actor system from starting. */
 final class RegistrationTest {
     record Contradiction(String settings, List<String> said) {}
 
@@ -87,7 +87,7 @@ final class RegistrationTest {
 
     @ParameterizedTest
     @MethodSource("contradictions")
-    void refusesToStartAndSaysWhy(Contradiction contradiction) {
+    void invalidRegistrationFailsStartupWithTheReason(Contradiction contradiction) {
         String message = wholeMessage(assertThrows(Exception.class, () -> start(contradiction.settings)));
 
         for (String part : contradiction.said) {
@@ -134,7 +134,7 @@ final class RegistrationTest {
     }
 
     @Test
-    void tellsWhatBindingIsMissing() {
+    void reportsAMissingBinding() {
         ActorSystem<Object> system = start(Messages.REGISTRATIONS);
         try {
             KryoCodec codec = KryoCodec.get(system);
@@ -210,7 +210,7 @@ final class RegistrationTest {
         }
     }
 
-    /** Takes an id of Uitto's for somebody else's class. */
+    /** Registers a user's class under an id that is reserved for Uitto. */
     public static final class ReservedForUitto implements KryoRegistrar {
         @Override
         public void register(KryoRegistrations registrations) {
@@ -218,7 +218,7 @@ final class RegistrationTest {
         }
     }
 
-    /** Cannot be made. */
+    /** Cannot be instantiated. */
     public static final class Private implements KryoRegistrar {
         private Private() {}
 
@@ -228,7 +228,7 @@ final class RegistrationTest {
         }
     }
 
-    /** A collection that cannot be filled from nothing. */
+    /** A collection without a no-argument constructor. */
     static final class NoConstructor extends ArrayList<String> {
         private static final long serialVersionUID = 1L;
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class RoundTripTest extends CodecTest {
-    /** Their order is another one in each JVM, and says nothing. */
+    /** Sets whose iteration order differs between JVMs and is not significant. */
     private static final Set<Class<?>> SALTED =
             Set.of(Set.of(1, 2, 3).getClass(), Set.of(1).getClass());
 
@@ -203,7 +203,7 @@ final class RoundTripTest extends CodecTest {
     }
 
     @Test
-    void readsASliceAndWritesBehindOtherBytes() throws Exception {
+    void readsAndWritesAtAnOffset() throws Exception {
         Output output = new Output(16, -1);
         output.writeByte(99);
 
@@ -230,7 +230,7 @@ final class RoundTripTest extends CodecTest {
     }
 
     @Test
-    void tellsPekkoWhenABufferIsTooSmall() throws Exception {
+    void throwsBufferOverflowForATooSmallBuffer() throws Exception {
         KryoSerializer serializer =
                 (KryoSerializer) SerializationExtension.get(system).serializerFor(Messages.Holder.class);
 

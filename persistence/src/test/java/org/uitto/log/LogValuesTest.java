@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.Started;
 
-/** Terms, votes, positions, names and mutations: what they refuse, and how they compare. */
+/** Tests the validation and comparison of terms, votes, positions, names and mutations. */
 class LogValuesTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
@@ -61,20 +61,20 @@ class LogValuesTest {
     }
 
     @Test
-    void theFirstStartIsNumberOne() {
+    void rejectsIncarnationZeroAndANegativeTerm() {
         assertThrows(IllegalArgumentException.class, () -> new Started(0, 1));
         assertThrows(IllegalArgumentException.class, () -> new TermAndVote(-1, Optional.empty()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-a", ".a", "a/b", "ä", "a b", "a\n"})
-    void namesAreFitForPaths(String name) {
+    void rejectsNamesThatAreUnsafeInPaths(String name) {
         assertThrows(IllegalArgumentException.class, () -> new NodeId(name));
         assertThrows(IllegalArgumentException.class, () -> new GroupId(name));
     }
 
     @Test
-    void namesHaveALength() {
+    void namesHaveAMaximumLength() {
         assertEquals("x".repeat(64), new NodeId("x".repeat(64)).value());
         assertEquals("x".repeat(100), new GroupId("x".repeat(100)).value());
         assertThrows(IllegalArgumentException.class, () -> new NodeId("x".repeat(65)));
@@ -82,7 +82,7 @@ class LogValuesTest {
     }
 
     @Test
-    void aKindKeepsItsCode() {
+    void entryKindCodesAreStable() {
         assertEquals(0, EntryKind.NO_OP.code());
         assertEquals(1, EntryKind.EVENTS.code());
         assertSame(EntryKind.NO_OP, EntryKind.of((byte) 0));

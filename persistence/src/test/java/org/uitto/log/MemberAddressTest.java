@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where members are: one place in all its spellings, and members that move. */
+/** Tests equivalent spellings of a member's address, and address changes. */
 class MemberAddressTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
@@ -26,7 +26,7 @@ class MemberAddressTest {
         "[::1]:7351, localhost:7351",
         "[2001:db8::1]:7351, [2001:0DB8:0:0::0001]:7351"
     })
-    void onePlaceHasManySpellings(String contact, String other) {
+    void equivalentAddressesMatch(String contact, String other) {
         assertTrue(Member.at(contact).isAt(other));
         assertTrue(Member.at(other).isAt(contact));
     }
@@ -39,13 +39,13 @@ class MemberAddressTest {
         "10.0.0.1:7351, 1.0.0.1:7351",
         "nowhere, elsewhere"
     })
-    void otherPlacesStayApart(String contact, String other) {
+    void differentAddressesDoNotMatch(String contact, String other) {
         assertFalse(Member.at(contact).isAt(other));
         assertFalse(Member.UNKNOWN.isAt(other));
     }
 
     @Test
-    void whoIsReplacedByItselfStaysAndIsReachedElsewhere() {
+    void replacingAMemberByItselfChangesItsAddress() {
         Configuration present = new Configuration(
                 new java.util.TreeSet<>(Set.of(A, B)),
                 new java.util.TreeSet<>(),

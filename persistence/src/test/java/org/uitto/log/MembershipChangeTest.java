@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Whether a change of members has come to pass, going by the configuration alone. */
+/** Tests how the progress of a membership change is derived from the configuration alone. */
 class MembershipChangeTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
@@ -18,7 +18,7 @@ class MembershipChangeTest {
     private static final MembershipChange D_FOR_C = MembershipChange.NONE.replacing(C, D, Member.at("d:1"));
 
     @Test
-    void aChangeIsUnderWayUntilItsLastStepAndThenFulfilled() {
+    void changeIsInProgressUntilItsLastStep() {
         Configuration begun = D_FOR_C.begunFrom(FIRST);
         Configuration joint = begun.jointWith(begun.target());
         Configuration last = joint.afterJoint();
@@ -34,7 +34,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void anotherChangeFulfilsItNot() {
+    void differentChangeDoesNotFulfillIt() {
         Configuration towardsOthers =
                 MembershipChange.NONE.adding(D, Member.at("d:1")).begunFrom(FIRST);
 
@@ -44,7 +44,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void aLearnerIsThereAsSoonAsItIsAMember() {
+    void addingALearnerCompletesInOneStep() {
         MembershipChange learner = MembershipChange.NONE.addingLearner(D, Member.at("d:1"));
 
         assertFalse(learner.isFulfilledBy(FIRST));
@@ -53,7 +53,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void whatWasAgreedOnStaysWhateverElseChanges() {
+    void agreedVersionSurvivesOtherChanges() {
         MembershipChange agreement = MembershipChange.NONE.agreeingOn(2);
         Configuration agreed = agreement.begunFrom(FIRST);
         Configuration begun = D_FOR_C.begunFrom(agreed);

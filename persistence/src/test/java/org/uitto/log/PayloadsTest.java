@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.log.internal.NaiveLog;
 import org.uitto.log.internal.NaiveLog.Entry;
 
-/** Entries as one run of bytes, and the batches made of them. */
+/** Tests the byte encoding of entries, and batches of them. */
 class PayloadsTest {
     private static final LogPosition FIRST = new LogPosition(3, 10);
 
@@ -28,7 +28,7 @@ class PayloadsTest {
     }
 
     @Test
-    void standInBytesAsTheLayoutSays() {
+    void encodesEntriesInTheDocumentedLayout() {
         Payloads payloads = new Payloads.Builder()
                 .add(EntryKind.EVENTS, new byte[] {0x11, 0x22})
                 .add(EntryKind.NO_OP, new byte[0])
@@ -44,7 +44,7 @@ class PayloadsTest {
     }
 
     @Test
-    void slicesAreTheEntriesTheySay() {
+    void slicesContainTheSelectedEntries() {
         for (int seed = 0; seed < 500; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int count = 1 + random.nextInt(12);
@@ -111,7 +111,7 @@ class PayloadsTest {
         "1,00000000010000000001",
         "2147483647,0000000001"
     })
-    void bytesThatAreNotTheEntriesTheySayAreRefused(int count, String hex) {
+    void rejectsMalformedBytes(int count, String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
 
         assertThrows(IllegalArgumentException.class, () -> Payloads.of(count, bytes));
@@ -143,7 +143,7 @@ class PayloadsTest {
     }
 
     @Test
-    void aBatchIsCutAtAnyOfItsEntries() {
+    void batchCanBeSplitAtAnyEntry() {
         EntryBatch whole = new EntryBatch(FIRST, NaiveLog.anyPayloads(new SplittableRandom(2), 8));
         List<Entry> all = entries(whole.payloads());
 
@@ -163,7 +163,7 @@ class PayloadsTest {
     }
 
     @Test
-    void aBatchBeginsAtAnEntry() {
+    void rejectsABatchWithTermOrIndexZero() {
         Payloads one = Payloads.single(EntryKind.NO_OP, new byte[0]);
 
         assertThrows(IllegalArgumentException.class, () -> new EntryBatch(LogPosition.ZERO, one));

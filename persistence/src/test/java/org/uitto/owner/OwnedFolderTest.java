@@ -14,7 +14,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Settings that are laid over loaded ones in code say whose a folder is, and what earlier versions have noted still counts. */
+/**
+ * Settings that code overrides after loading determine a folder's owner, and owners recorded by earlier versions remain
+ * valid.
+ */
 class OwnedFolderTest {
     private static final Config DEFAULTS = ConfigFactory.parseString("""
             uitto {
@@ -30,56 +33,56 @@ class OwnedFolderTest {
     private Path folder;
 
     @Test
-    void theOwnerIsMadeOfTheSettingsThatTheSystemRunsWith() {
-        assertEquals("prod/a", laidOver("uitto { cluster = prod, node = a }").name());
+    void ownerIsDerivedFromTheEffectiveSettings() {
+        assertEquals("prod/a", overridden("uitto { cluster = prod, node = a }").name());
         assertEquals("prod/a", loaded("uitto { cluster = prod, node = a }").name());
         assertEquals(
-                "uitto/b", owner(laidOver("uitto.node = b", "uitto.node = a")).name());
-        assertEquals("mine", laidOver("uitto { data-owner = mine, node = a }").name());
+                "uitto/b", owner(overridden("uitto.node = b", "uitto.node = a")).name());
+        assertEquals("mine", overridden("uitto { data-owner = mine, node = a }").name());
         assertEquals(
-                "mine", laidOver("uitto { journal.owner = mine, node = a }").name());
+                "mine", overridden("uitto { journal.owner = mine, node = a }").name());
         assertEquals("mine", loaded("uitto { data-owner = mine, node = a }").name());
-        assertEquals("", laidOver("uitto { journal.owner = \"\", node = a }").name());
+        assertEquals("", overridden("uitto { journal.owner = \"\", node = a }").name());
         assertEquals("", DataOwner.of("", ConfigFactory.empty()).name());
     }
 
     @Test
-    void aFolderIsItsOwnersHoweverTheSettingsWereLoaded() throws IOException {
-        DataOwner inCode = laidOver("uitto { cluster = prod, node = a }");
+    void ownershipIsIndependentOfHowSettingsWereLoaded() throws IOException {
+        DataOwner inCode = overridden("uitto { cluster = prod, node = a }");
 
         assertEquals(Optional.empty(), opened(inCode, List.of()));
 
         assertTrue(Files.readString(folder.resolve("identity")).contains("\nowner uitto/\n"));
         assertEquals(Optional.empty(), opened(inCode, LOG_OF_A));
         assertEquals(Optional.empty(), opened(loaded("uitto { cluster = prod, node = a }"), LOG_OF_A));
-        assertEquals(Optional.of("prod/a"), opened(laidOver("uitto { cluster = test, node = a }"), LOG_OF_A));
-        assertEquals(Optional.of("prod/a"), opened(laidOver("uitto { cluster = prod, node = b }"), LOG_OF_A));
+        assertEquals(Optional.of("prod/a"), opened(overridden("uitto { cluster = test, node = a }"), LOG_OF_A));
+        assertEquals(Optional.of("prod/a"), opened(overridden("uitto { cluster = prod, node = b }"), LOG_OF_A));
         assertEquals(Optional.of("prod/a"), opened(loaded("uitto { cluster = test, node = a }"), LOG_OF_A));
     }
 
     @Test
-    void aFolderOfANodeWithoutANameIsItsByTheLogsInIt() throws IOException {
+    void ownerOfAnUnnamedFolderIsInferredFromItsLogs() throws IOException {
         writeIdentity("uitto/");
 
-        assertEquals(Optional.of("node a"), opened(laidOver("uitto { cluster = prod, node = b }"), LOG_OF_A));
+        assertEquals(Optional.of("node a"), opened(overridden("uitto { cluster = prod, node = b }"), LOG_OF_A));
         assertEquals(Optional.of("node a"), opened(loaded("uitto { cluster = prod, node = b }"), LOG_OF_A));
         assertEquals(Optional.of("uitto/"), opened(loaded("uitto.node = a"), List.of("basket-1")));
         assertFalse(Files.exists(folder.resolve("owner")));
         assertEquals(Optional.empty(), opened(loaded("uitto { cluster = prod, node = a }"), LOG_OF_A));
-        assertEquals(Optional.of("prod/a"), opened(laidOver("uitto { cluster = test, node = a }"), LOG_OF_A));
+        assertEquals(Optional.of("prod/a"), opened(overridden("uitto { cluster = test, node = a }"), LOG_OF_A));
     }
 
     @Test
-    void anotherNodesFolderIsRefusedAsEver() throws IOException {
+    void refusesTheFolderOfAnotherNode() throws IOException {
         writeIdentity("prod/a");
 
-        assertEquals(Optional.of("prod/a"), opened(laidOver("uitto { cluster = test, node = a }"), LOG_OF_A));
+        assertEquals(Optional.of("prod/a"), opened(overridden("uitto { cluster = test, node = a }"), LOG_OF_A));
         assertEquals(Optional.of("prod/a"), opened(loaded("uitto { cluster = prod, node = b }"), LOG_OF_A));
-        assertEquals(Optional.empty(), opened(laidOver("uitto { cluster = prod, node = a }"), LOG_OF_A));
-        assertEquals(Optional.empty(), opened(laidOver("uitto.journal.owner = \"\""), LOG_OF_A));
+        assertEquals(Optional.empty(), opened(overridden("uitto { cluster = prod, node = a }"), LOG_OF_A));
+        assertEquals(Optional.empty(), opened(overridden("uitto.journal.owner = \"\""), LOG_OF_A));
     }
 
-    /** Whose else the folder is, if it was refused; as a plugin goes about it. */
+    /** Opens the folder as a plugin does, and returns the other owner if it is refused. */
     private Optional<String> opened(DataOwner owner, List<String> persistenceIds) throws IOException {
         OwnedFolder owned = OwnedFolder.of(folder, owner);
         if (owned.other().isPresent()) {
@@ -97,11 +100,11 @@ class OwnedFolderTest {
         Files.writeString(folder.resolve("identity"), "uitto-journal 1\nid 7\nowner " + owner + "\ncrc 0\n");
     }
 
-    private static DataOwner laidOver(String settings) {
-        return owner(laidOver(settings, ""));
+    private static DataOwner overridden(String settings) {
+        return owner(overridden(settings, ""));
     }
 
-    private static Config laidOver(String settings, String loadedBefore) {
+    private static Config overridden(String settings, String loadedBefore) {
         return ConfigFactory.parseString(settings)
                 .withFallback(ConfigFactory.parseString(loadedBefore)
                         .withFallback(DEFAULTS)

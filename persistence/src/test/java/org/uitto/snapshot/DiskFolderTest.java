@@ -55,7 +55,7 @@ final class DiskFolderTest {
     }
 
     @Test
-    void aStoreOnARealDiskIsFoundAgain() throws IOException {
+    void storeOnARealDiskSurvivesARestart() throws IOException {
         byte[] large = new byte[3_000_000];
         new Random(1).nextBytes(large);
         folder = folder.resolve("made/on/demand");
@@ -92,7 +92,7 @@ final class DiskFolderTest {
     }
 
     @Test
-    void oneIsReadWholeWhileOthersAreSavedAndDeleted() throws Exception {
+    void loadsIntactSnapshotsDuringConcurrentSavesAndDeletes() throws Exception {
         ExecutorService readers = Executors.newFixedThreadPool(2);
         AtomicBoolean isDone = new AtomicBoolean();
         try (SnapshotFiles store = open()) {
@@ -124,7 +124,9 @@ final class DiskFolderTest {
         return new SnapshotContent(new byte[0], body);
     }
 
-    /** Reads the newest over and over; none is ever absent, older than the one before, or not what was saved. */
+    /**
+     * Reads the newest snapshot repeatedly, and asserts that it is present, intact and not older than the previous one.
+     */
     private static long readUntil(AtomicBoolean isDone, SnapshotFiles store) throws IOException {
         long last = 0;
         do {

@@ -26,7 +26,7 @@ import org.uitto.FragileSerializer;
 import org.uitto.FragileSerializer.Fragile;
 import org.uitto.FragileSerializer.Trouble;
 
-/** Pekko's own conformance tests are run outside of the build; these are about what they leave out. */
+/** Covers what Pekko's conformance tests, which run outside the build, leave out. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class FileSnapshotStoreTest {
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -50,7 +50,7 @@ final class FileSnapshotStoreTest {
                 .withFallback(ConfigFactory.load());
     }
 
-    /** Something done with an actor system. */
+    /** Test code that runs in an actor system. */
     @FunctionalInterface
     private interface Session {
         void run(ActorSystem system, TestKit probe) throws Exception;
@@ -65,24 +65,24 @@ final class FileSnapshotStoreTest {
         }
     }
 
-    /** Starts a keeper that is expected to recover as given. */
-    private static ActorRef keeper(ActorSystem system, TestKit probe, Keeper.Recovered expected) {
-        ActorRef keeper = system.actorOf(Keeper.props("a", probe.getRef()));
-        assertEquals(expected, probe.expectMsgClass(LONG, Keeper.Recovered.class));
-        return keeper;
+    /** Starts an actor and asserts that it recovers as {@code expected}. */
+    private static ActorRef actor(ActorSystem system, TestKit probe, SnapshottingActor.Recovered expected) {
+        ActorRef actor = system.actorOf(SnapshottingActor.props("a", probe.getRef()));
+        assertEquals(expected, probe.expectMsgClass(LONG, SnapshottingActor.Recovered.class));
+        return actor;
     }
 
-    private static Keeper.Recovered recovered(String state) {
-        return new Keeper.Recovered(state, Optional.of(state));
+    private static SnapshottingActor.Recovered recovered(String state) {
+        return new SnapshottingActor.Recovered(state, Optional.of(state));
     }
 
-    private static Keeper.Recovered fresh() {
-        return new Keeper.Recovered("", Optional.empty());
+    private static SnapshottingActor.Recovered fresh() {
+        return new SnapshottingActor.Recovered("", Optional.empty());
     }
 
-    private static void store(ActorRef keeper, TestKit probe, String... states) {
+    private static void store(ActorRef actor, TestKit probe, String... states) {
         for (String state : states) {
-            keeper.tell(state, probe.getRef());
+            actor.tell(state, probe.getRef());
             probe.expectMsgClass(LONG, SaveSnapshotSuccess.class);
         }
     }
@@ -101,28 +101,30 @@ final class FileSnapshotStoreTest {
 
     @Test
     void anActorRecoversFromItsNewestSnapshotAfterARestart() throws Exception {
-        inSystem("", (system, probe) -> store(keeper(system, probe, fresh()), probe, "one", "two"));
+        inSystem("", (system, probe) -> store(actor(system, probe, fresh()), probe, "one", "two"));
 
         inSystem("", (system, probe) -> {
-            ActorRef keeper = keeper(system, probe, recovered("two"));
-            keeper.tell(new Keeper.Save("two, saved again"), probe.getRef());
+            ActorRef actor = actor(system, probe, recovered("two"));
+            actor.tell(new SnapshottingActor.Save("two, saved again"), probe.getRef());
             probe.expectMsgClass(LONG, SaveSnapshotSuccess.class);
         });
-        inSystem("", (system, probe) -> keeper(system, probe, recovered("two, saved again")));
+        inSystem("", (system, probe) -> actor(system, probe, recovered("two, saved again")));
         assertEquals(2, snapshotsOldestFirst().size());
     }
 
     @Test
-    void aDamagedSnapshotIsSkippedAndTheEventsAfterTheOlderOneReplayed() throws Exception {
-        inSystem("", (system, probe) -> store(keeper(system, probe, fresh()), probe, "one", "two", "three"));
+    void skipsACorruptSnapshotAndReplaysFromTheOlderOne() throws Exception {
+        inSystem("", (system, probe) -> store(actor(system, probe, fresh()), probe, "one", "two", "three"));
         Files.writeString(snapshotsOldestFirst().get(2), "nonsense");
 
-        inSystem("", (system, probe) -> keeper(system, probe, new Keeper.Recovered("three", Optional.of("two"))));
+        inSystem(
+                "",
+                (system, probe) -> actor(system, probe, new SnapshottingActor.Recovered("three", Optional.of("two"))));
     }
 
     @Test
-    void recoveryFailsIfAllSnapshotsAreDamaged() throws Exception {
-        inSystem("", (system, probe) -> store(keeper(system, probe, fresh()), probe, "one", "two"));
+    void recoveryFailsIfAllSnapshotsAreCorrupt() throws Exception {
+        inSystem("", (system, probe) -> store(actor(system, probe, fresh()), probe, "one", "two"));
         for (Path file : snapshotsOldestFirst()) {
             Files.writeString(file, "nonsense");
         }
@@ -136,8 +138,8 @@ final class FileSnapshotStoreTest {
     }
 
     @Test
-    void recoveryFailsOnTheFirstDamageIfNoneMayBeSkipped() throws Exception {
-        inSystem("", (system, probe) -> store(keeper(system, probe, fresh()), probe, "one", "two"));
+    void recoveryFailsOnACorruptSnapshotIfSkippingIsOff() throws Exception {
+        inSystem("", (system, probe) -> store(actor(system, probe, fresh()), probe, "one", "two"));
         Files.writeString(snapshotsOldestFirst().get(1), "nonsense");
 
         inSystem("uitto.snapshot-store.skip-damaged = off", (system, probe) -> {
@@ -147,47 +149,47 @@ final class FileSnapshotStoreTest {
     }
 
     private static String failure(ActorSystem system, TestKit probe) {
-        system.actorOf(Keeper.props("a", probe.getRef()));
-        return probe.expectMsgClass(LONG, Keeper.Failed.class).reason();
+        system.actorOf(SnapshottingActor.props("a", probe.getRef()));
+        return probe.expectMsgClass(LONG, SnapshottingActor.Failed.class).reason();
     }
 
     @Test
     void aFailedSaveLeavesTheEarlierOneOfTheSameSequenceNumber() throws Exception {
         inSystem("", (system, probe) -> {
-            ActorRef keeper = keeper(system, probe, fresh());
-            store(keeper, probe, "one");
+            ActorRef actor = actor(system, probe, fresh());
+            store(actor, probe, "one");
 
-            keeper.tell(new Keeper.Save(new Object()), probe.getRef());
+            actor.tell(new SnapshottingActor.Save(new Object()), probe.getRef());
 
             SaveSnapshotFailure failed = probe.expectMsgClass(LONG, SaveSnapshotFailure.class);
             assertTrue(failed.cause().toString().contains("NotSerializable"), failed::toString);
-            // Pekko asks for a deletion after the failure; what is asked next comes after it.
-            keeper(system, probe, recovered("one"));
+            // Pekko requests a deletion after the failure; the next request is handled after it.
+            actor(system, probe, recovered("one"));
         });
-        inSystem("", (system, probe) -> keeper(system, probe, recovered("one")));
+        inSystem("", (system, probe) -> actor(system, probe, recovered("one")));
     }
 
     @Test
-    void anErrorOfASerializerFailsTheSaveAndTheProcessGoesOn() throws Exception {
+    void serializerErrorFailsOnlyThatSave() throws Exception {
         inSystem(FragileSerializer.SETTINGS, (system, probe) -> {
-            ActorRef keeper = keeper(system, probe, fresh());
-            keeper.tell(new Keeper.Save(new Fragile(Trouble.CLASS_MISSING_TO_WRITE)), probe.getRef());
+            ActorRef actor = actor(system, probe, fresh());
+            actor.tell(new SnapshottingActor.Save(new Fragile(Trouble.CLASS_MISSING_TO_WRITE)), probe.getRef());
             SaveSnapshotFailure failed = probe.expectMsgClass(LONG, SaveSnapshotFailure.class);
             assertTrue(failed.cause().toString().contains("gone/Helper"), failed::toString);
-            store(keeper, probe, "one");
+            store(actor, probe, "one");
         });
     }
 
     @Test
-    void aSaveThatWouldTakeFromTheReserveFailsAndLeavesWhatThereIs() throws Exception {
-        inSystem("", (system, probe) -> store(keeper(system, probe, fresh()), probe, "one"));
+    void saveIntoTheReserveFailsAndKeepsExistingSnapshots() throws Exception {
+        inSystem("", (system, probe) -> store(actor(system, probe, fresh()), probe, "one"));
 
         inSystem("uitto.snapshot-store.reserve = 1000000 TiB", (system, probe) -> {
-            ActorRef keeper = keeper(system, probe, recovered("one"));
-            keeper.tell(new Keeper.Save("again"), probe.getRef());
+            ActorRef actor = actor(system, probe, recovered("one"));
+            actor.tell(new SnapshottingActor.Save("again"), probe.getRef());
             SaveSnapshotFailure failed = probe.expectMsgClass(LONG, SaveSnapshotFailure.class);
             assertTrue(failed.cause().toString().contains("`uitto.snapshot-store.reserve` keeps"), failed::toString);
-            keeper(system, probe, recovered("one"));
+            actor(system, probe, recovered("one"));
         });
     }
 
@@ -195,7 +197,7 @@ final class FileSnapshotStoreTest {
     void aDirectoryOfAnotherOwnerFailsRecoveryWithTheReason() throws Exception {
         inSystem(
                 "uitto.snapshot-store.owner = \"one\"",
-                (system, probe) -> store(keeper(system, probe, fresh()), probe, "one"));
+                (system, probe) -> store(actor(system, probe, fresh()), probe, "one"));
 
         inSystem("uitto.snapshot-store.owner = \"two\"", (system, probe) -> {
             String reason = failure(system, probe);
@@ -206,7 +208,7 @@ final class FileSnapshotStoreTest {
     @Test
     void aSecondActorSystemOnTheDirectoryIsRefused() throws Exception {
         inSystem("", (system, probe) -> {
-            store(keeper(system, probe, fresh()), probe, "one");
+            store(actor(system, probe, fresh()), probe, "one");
             inSystem("uitto.journal.directory = \"" + folder + "/other\"", (other, otherProbe) -> {
                 String reason = failure(other, otherProbe);
                 assertTrue(reason.contains("is in use by this process"), reason);

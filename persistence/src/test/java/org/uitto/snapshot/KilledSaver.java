@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 
-/** A process that saves snapshots, says on its standard output what is done, and waits to be killed. */
+/** A process that saves snapshots and prints each completed save until it is killed. */
 final class KilledSaver {
     private static final int IDS = 3;
     private static final int KEPT = 2;
@@ -61,7 +61,7 @@ final class KilledSaver {
         return found.map(stored -> stored.key().sequenceNr()).orElse(0L);
     }
 
-    /** Checks that a store has what was acknowledged, whole. */
+    /** Checks that the store has all acknowledged snapshots intact. */
     static void check(SnapshotFiles store, long[] acknowledged) throws IOException {
         for (int id = 0; id < IDS; id++) {
             long newest = newest(store, id);

@@ -11,9 +11,9 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Uitto with a bug in it: the classes of the file that has it, in a folder that goes before all others. */
+/** Uitto with an injected bug: the classes of the mutated file, in a folder that comes first on the class path. */
 final class Mutant {
-    private static final long PATIENCE_MINUTES = 30;
+    private static final long TIMEOUT_MINUTES = 30;
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private final Mutation mutation;
@@ -56,27 +56,27 @@ final class Mutant {
         return folder.resolve("classes");
     }
 
-    /** Runs its witness in a process of its own. Returns what that has noticed, in one line; empty if it is nothing. */
-    String noticed() throws IOException, InterruptedException {
+    /** Runs the detector in a child process. Returns its finding in one line, or an empty string. */
+    String runDetector() throws IOException, InterruptedException {
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx2g",
                         "-cp",
                         classes() + System.getProperty("path.separator") + CLASS_PATH,
-                        Witness.class.getName(),
+                        MutationDetector.class.getName(),
                         mutation.witness())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        if (!process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {
+        if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
             process.destroyForcibly().waitFor();
-            throw new IllegalStateException(mutation.title() + ": its witness came to no end, see " + output);
+            throw new IllegalStateException(mutation.title() + ": the detector timed out, see " + output);
         }
         return Files.readString(output)
                 .lines()
-                .filter(line -> line.startsWith(Witness.NOTICED))
-                .map(line -> line.substring(Witness.NOTICED.length()))
+                .filter(line -> line.startsWith(MutationDetector.NOTICED))
+                .map(line -> line.substring(MutationDetector.NOTICED.length()))
                 .findFirst()
                 .orElse("");
     }

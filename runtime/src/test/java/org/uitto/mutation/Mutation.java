@@ -12,15 +12,15 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * A bug, and what must notice it.
+ * An injected bug and the check that must detect it.
  *
- * @param title its scenarios, and a sentence
- * @param shipped who had it
- * @param module whose source it is made in
- * @param file of that module's main sources
- * @param witness {@code seeds N}, {@code operator-seeds N} or {@code test CLASS}
- * @param before what stands in the file, once
- * @param after what is put in its place
+ * @param title the scenario ids and a description
+ * @param shipped the systems that had the bug
+ * @param module the module to change
+ * @param file the file to change, in that module's main sources
+ * @param witness the detector: {@code seeds N}, {@code operator-seeds N} or {@code test CLASS}
+ * @param before the text to replace, which must occur exactly once
+ * @param after the replacement
  */
 record Mutation(String title, String shipped, String module, String file, String witness, String before, String after) {
     private static final String LIST = "mutations.txt";
@@ -78,25 +78,25 @@ record Mutation(String title, String shipped, String module, String file, String
         return ids;
     }
 
-    /** What it is, without the ids of its scenarios. */
+    /** Returns the title without the scenario ids. */
     String sentence() {
         return title.substring(String.join(" ", scenarios()).length() + 1);
     }
 
     /**
-     * The file with the bug in it.
+     * Returns the mutated source.
      *
      * @param root the folder of the modules
-     * @throws IllegalStateException if what it takes out is not there, once
+     * @throws IllegalStateException if the text to replace does not occur exactly once
      */
     String source(Path root) throws IOException {
-        String sound =
+        String original =
                 Files.readString(root.resolve(module).resolve("src/main/java").resolve(file));
-        int at = sound.indexOf(before);
-        if (at < 0 || sound.indexOf(before, at + 1) >= 0) {
+        int at = original.indexOf(before);
+        if (at < 0 || original.indexOf(before, at + 1) >= 0) {
             throw new IllegalStateException(
-                    title + ": what it takes out of " + file + " must stand there once:\n" + before);
+                    title + ": the text to replace must occur exactly once in " + file + ":\n" + before);
         }
-        return sound.substring(0, at) + after + sound.substring(at + before.length());
+        return original.substring(0, at) + after + original.substring(at + before.length());
     }
 }

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whether the bugs of {@code mutations.txt} would be noticed. To make and look for all of them takes many minutes:
- * {@code -Duitto.mutations=all}, or some of them with {@code -Duitto.mutations=C1,D2}; see docs/internals/mutations.md, which it writes.
+ * Checks that the bugs in {@code mutations.txt} are detected. Running all of them takes many minutes: use
+ * {@code -Duitto.mutations=all}, or select some with {@code -Duitto.mutations=C1,D2}. A full run writes the table in
+ * docs/internals/mutations.md.
  */
 class MutationGateTest {
     private static final Path ROOT = Path.of(System.getProperty("uitto.root", ".."));
@@ -31,7 +32,7 @@ class MutationGateTest {
     private final List<Mutation> all = Mutation.all();
 
     @Test
-    void eachHasItsPlace() throws IOException {
+    void eachMutationAppliesToTheSource() throws IOException {
         for (Mutation mutation : all) {
             assertTrue(mutation.source(ROOT).contains(mutation.after()), mutation::title);
         }
@@ -39,14 +40,14 @@ class MutationGateTest {
 
     @Tag("thorough")
     @Test
-    void eachCanBeMade(@TempDir Path folder) throws IOException {
+    void eachMutantCompiles(@TempDir Path folder) throws IOException {
         for (Mutation mutation : all) {
             new Mutant(mutation, ROOT, Files.createTempDirectory(folder, "mutant"));
         }
     }
 
     @Test
-    void theyAreOfFortyScenariosAtLeast() {
+    void mutationsCoverAtLeastFortyScenarios() {
         assertTrue(all.stream()
                         .flatMap(mutation -> mutation.scenarios().stream())
                         .distinct()
@@ -55,7 +56,7 @@ class MutationGateTest {
     }
 
     @Test
-    void thePageHasEachOfThem() throws IOException {
+    void pageListsEveryMutation() throws IOException {
         List<String> rows = Files.readString(PAGE)
                 .lines()
                 .filter(line -> line.matches("\\| [A-L][0-9].*"))
@@ -70,15 +71,15 @@ class MutationGateTest {
     }
 
     @Test
-    @Timeout(value = 1, unit = TimeUnit.DAYS) // Each witness has a limit of its own.
+    @Timeout(value = 1, unit = TimeUnit.DAYS) // Each detector has its own timeout.
     @EnabledIfSystemProperty(named = "uitto.mutations", matches = ".+")
-    void eachIsNoticed(@TempDir Path folder) throws IOException, InterruptedException {
+    void eachMutationIsDetected(@TempDir Path folder) throws IOException, InterruptedException {
         List<String> chosen = List.of(System.getProperty("uitto.mutations").split(",", -1));
         Map<Mutation, String> noticed = new LinkedHashMap<>();
         List<String> missed = new ArrayList<>();
         for (Mutation mutation : all) {
             if (chosen.contains("all") || mutation.scenarios().stream().anyMatch(chosen::contains)) {
-                String by = new Mutant(mutation, ROOT, Files.createTempDirectory(folder, "mutant")).noticed();
+                String by = new Mutant(mutation, ROOT, Files.createTempDirectory(folder, "mutant")).runDetector();
                 System.out.println((by.isEmpty() ? "NOT NOTICED: " : "noticed: ") + mutation.title() + ": " + by);
                 noticed.put(mutation, by);
                 if (by.isEmpty()) {
@@ -86,7 +87,7 @@ class MutationGateTest {
                 }
             }
         }
-        assertEquals(List.of(), missed, "not noticed by their witnesses");
+        assertEquals(List.of(), missed, "undetected mutations");
         if (chosen.contains("all")) {
             writePage(noticed);
         }

@@ -54,7 +54,7 @@ class ClockExchangeTest {
             nodes.put(contact, this);
         }
 
-        void hears(Node peer, int version) {
+        void receiveFrom(Node peer, int version) {
             exchange.onEnvelope(new PeerEnvelope(
                     new GroupId("g"),
                     new NodeIncarnation(new StorageId(1), 1, 0),
@@ -69,7 +69,7 @@ class ClockExchangeTest {
     }
 
     private void connect(Node... followers) {
-        List.of(followers).forEach(each -> leader.hears(each, ProtocolVersion.THIRD));
+        List.of(followers).forEach(each -> leader.receiveFrom(each, ProtocolVersion.THIRD));
         tick(0);
         tick(0);
     }
@@ -139,7 +139,7 @@ class ClockExchangeTest {
 
     @Test
     void olderNodesAreNotAsked() {
-        leader.hears(follower, ProtocolVersion.SECOND);
+        leader.receiveFrom(follower, ProtocolVersion.SECOND);
         leader.exchange.onTick();
 
         assertTrue(inFlight.isEmpty());

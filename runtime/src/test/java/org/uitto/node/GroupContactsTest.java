@@ -11,7 +11,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 
-/** Where the members of a group are reached. */
+/** Tests how the addresses of a group's members are resolved. */
 class GroupContactsTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
@@ -29,8 +29,8 @@ class GroupContactsTest {
     }
 
     @Test
-    @DisplayName("E18 the settings of a start say more than the log, so a member that has moved needs no majority")
-    void settingsSayMoreThanTheLog() {
+    @DisplayName("E18 configured addresses override the log, so a member can move without a majority")
+    void configuredAddressOverridesTheLog() {
         contacts.onConfiguration(configuration());
 
         assertEquals("old:2", addressOf(B));
@@ -39,8 +39,8 @@ class GroupContactsTest {
     }
 
     @Test
-    @DisplayName("E18 a member is reached where it says itself that it is, as soon as it speaks")
-    void aMemberSaysItselfWhereItIs() {
+    @DisplayName("E18 the address in a member's own messages takes precedence")
+    void selfReportedAddressTakesPrecedence() {
         contacts.onConfiguration(configuration());
 
         contacts.heardFrom(B, "new:2~1");
@@ -51,25 +51,26 @@ class GroupContactsTest {
         assertEquals(List.of("old:1", "new:2", "logged:3"), contacts.all());
     }
 
-    private List<String> placesOf(NodeId node) {
+    private List<String> candidatesOf(NodeId node) {
         return contacts.candidateAddresses(node).stream()
                 .map(ReplicaAddress::toString)
                 .toList();
     }
 
     @Test
-    @DisplayName("E18 a member is sought where the log says as well, until it has said the same itself")
-    void aMemberIsSoughtWhereTheLogSays() {
-        assertEquals(List.of("old:2"), placesOf(B));
+    @DisplayName("E18 the address in the log is also tried until the member confirms it")
+    void addressInTheLogIsAlsoTried() {
+        assertEquals(List.of("old:2"), candidatesOf(B));
         contacts.onConfiguration(configuration());
-        assertEquals(List.of("old:2", "logged:2"), placesOf(B), "which is of old can't be told");
-        assertEquals(List.of("logged:3"), placesOf(C));
+        assertEquals(List.of("old:2", "logged:2"), candidatesOf(B), "it is unknown which is outdated");
+        assertEquals(List.of("logged:3"), candidatesOf(C));
 
         contacts.heardFrom(B, "new:2~1");
-        assertEquals(List.of("new:2~1", "logged:2"), placesOf(B), "it may have moved since, as its leader has heard");
+        assertEquals(
+                List.of("new:2~1", "logged:2"), candidatesOf(B), "it may have moved since, as its leader has heard");
 
         contacts.heardFrom(B, "logged:2~5");
-        assertEquals(List.of("logged:2~5"), placesOf(B));
-        assertEquals(List.of(), placesOf(new NodeId("d")));
+        assertEquals(List.of("logged:2~5"), candidatesOf(B));
+        assertEquals(List.of(), candidatesOf(new NodeId("d")));
     }
 }

@@ -44,10 +44,10 @@ import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.RaftInput.Wake;
 
-/** What many groups say in one message: each has its own business. */
+/** Tests that the messages of many groups are merged, and dispatched to the right group. */
 class NodeHubTest {
     private static final NodeId SENDER = new NodeId("b");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final String NOWHERE = "nowhere.invalid:7352~1";
     private static final Contact OWN = new Contact("own.invalid", 7352);
@@ -75,10 +75,10 @@ class NodeHubTest {
     }
 
     private static PeerEnvelope heartbeat(String group, long term, String contact) {
-        return says(group, contact, new Heartbeat(term, SENDER, term, 0, false));
+        return envelopeOf(group, contact, new Heartbeat(term, SENDER, term, 0, false));
     }
 
-    private static PeerEnvelope says(String group, String contact, PeerMessage message) {
+    private static PeerEnvelope envelopeOf(String group, String contact, PeerMessage message) {
         return new PeerEnvelope(
                 new GroupId(group), new NodeIncarnation(new StorageId(message.term()), 1, 0), contact, message);
     }
@@ -90,8 +90,8 @@ class NodeHubTest {
     }
 
     @Test
-    @DisplayName("I5 each group gets its own heartbeat with its own term, and what is for others is for nobody")
-    void eachGroupGetsItsOwn() {
+    @DisplayName("I5 each group gets its own heartbeat with its own term, and messages for unknown groups are dropped")
+    void eachGroupGetsOnlyItsOwnMessages() {
         TestProbe<RaftInput> one = hosted("one");
         TestProbe<RaftInput> two = hosted("two");
 
@@ -99,42 +99,42 @@ class NodeHubTest {
         hub.tell(new Merged(List.of(heartbeat("two", 8)))); // That of the first is lost, or late.
         hub.tell(new Merged(List.of(heartbeat("one", 2))));
 
-        one.expectMessage(PATIENCE, heartbeat("one", 1));
-        one.expectMessage(PATIENCE, heartbeat("one", 2));
-        two.expectMessage(PATIENCE, heartbeat("two", 7));
-        two.expectMessage(PATIENCE, heartbeat("two", 8));
+        one.expectMessage(TIMEOUT, heartbeat("one", 1));
+        one.expectMessage(TIMEOUT, heartbeat("one", 2));
+        two.expectMessage(TIMEOUT, heartbeat("two", 7));
+        two.expectMessage(TIMEOUT, heartbeat("two", 8));
     }
 
     @Test
     @DisplayName("I8 K1 a group that has started again gets its heartbeats, and its earlier start none")
-    void theLatestStartGetsThem() {
+    void onlyTheLatestIncarnationGetsMessages() {
         TestProbe<RaftInput> earlier = hosted("one");
         TestProbe<RaftInput> later = hosted("one");
 
         hub.tell(new Merged(List.of(heartbeat("one", 3))));
 
-        later.expectMessage(PATIENCE, heartbeat("one", 3));
+        later.expectMessage(TIMEOUT, heartbeat("one", 3));
         earlier.expectNoMessage(Duration.ofMillis(100));
     }
 
     @Test
-    void whatGroupsSayReachesEachPeerInItsOrder() {
+    void preservesMessageOrderPerPeer() {
         Contact peer = new Contact("peer.invalid", 7352);
-        List<PeerEnvelope> said = List.of(
+        List<PeerEnvelope> outgoing = List.of(
                 heartbeat("one", 3),
-                says("two", NOWHERE, new RequestPreVote(3, SENDER, new LogPosition(2, 9))),
-                says("three", NOWHERE, new RequestVoteReply(3, SENDER, true)),
+                envelopeOf("two", NOWHERE, new RequestPreVote(3, SENDER, new LogPosition(2, 9))),
+                envelopeOf("three", NOWHERE, new RequestVoteReply(3, SENDER, true)),
                 heartbeat("four", 3));
 
-        said.forEach(envelope -> hub.tell(new Outgoing(peer, envelope)));
+        outgoing.forEach(envelope -> hub.tell(new Outgoing(peer, envelope)));
 
         List<PeerEnvelope> arrived = new ArrayList<>();
-        while (arrived.size() < said.size()) {
-            Sent next = sent.receiveMessage(PATIENCE);
+        while (arrived.size() < outgoing.size()) {
+            Sent next = sent.receiveMessage(TIMEOUT);
             assertEquals(peer, next.to());
             arrived.addAll(((Merged) next.message()).envelopes());
         }
-        assertEquals(said, arrived);
+        assertEquals(outgoing, arrived);
     }
 
     private static QuiescentGroup quiescent(String group) {
@@ -142,59 +142,58 @@ class NodeHubTest {
     }
 
     @Test
-    void speaksForTheGroupsThatItLeadsUntilTheyWake() {
+    void sendsKeepAlivesForLedGroupsUntilTheyWake() {
         TestProbe<RaftInput> one = hosted("one");
         Contact follower = new Contact("follower.invalid", 7352);
         QuiescentGroup group = quiescent("one");
         hub.tell(new Quiesces(group.group(), group.quiescent(), List.of(follower), one.getRef()));
 
-        QuiescentGroups told = (QuiescentGroups) sent.receiveMessage(PATIENCE).message();
-        assertEquals(new QuiescentGroups(OWN, follower, told.version(), 1, List.of(group)), told);
-        hub.tell(new QuiescentGroupsHeard(follower, told.version(), true, List.of()));
+        QuiescentGroups list = (QuiescentGroups) sent.receiveMessage(TIMEOUT).message();
+        assertEquals(new QuiescentGroups(OWN, follower, list.version(), 1, List.of(group)), list);
+        hub.tell(new QuiescentGroupsHeard(follower, list.version(), true, List.of()));
         sent.fishForMessage(
-                PATIENCE,
-                some -> some.equals(new Sent(follower, new StillQuiescent(OWN, follower, told.version())))
+                TIMEOUT,
+                some -> some.equals(new Sent(follower, new StillQuiescent(OWN, follower, list.version())))
                         ? FishingOutcomes.complete()
                         : FishingOutcomes.continueAndIgnore());
-        one.expectMessage(PATIENCE, Wake.INSTANCE); // Nobody answers any more.
+        one.expectMessage(TIMEOUT, Wake.INSTANCE); // The follower has stopped replying.
 
         hub.tell(new Wakes(group.group()));
         hub.tell(new Outgoing(new Contact("last.invalid", 1), heartbeat("one", 1)));
         sent.fishForMessage(
-                PATIENCE,
+                TIMEOUT,
                 some -> some.to().equals(follower) ? FishingOutcomes.continueAndIgnore() : FishingOutcomes.complete());
         sent.expectNoMessage(Duration.ofMillis(100));
     }
 
     @Test
-    void answersForTheGroupsThatItFollowsAndWakesThemWhenNothingIsHeard() {
+    void acknowledgesKeepAlivesAndWakesFollowersOnTimeout() {
         TestProbe<RaftInput> one = hosted("one");
         Contact leader = new Contact("leader.invalid", 7352);
         Contact addressed = new Contact("alias.invalid", 7352);
         Sent answer = new Sent(leader, new QuiescentGroupsHeard(addressed, 9, true, List.of(new GroupId("stranger"))));
 
         hub.tell(new StillQuiescent(leader, addressed, 9));
-        sent.expectMessage(PATIENCE, new Sent(leader, new QuiescentGroupsHeard(addressed, 9, false, List.of())));
+        sent.expectMessage(TIMEOUT, new Sent(leader, new QuiescentGroupsHeard(addressed, 9, false, List.of())));
         hub.tell(new QuiescentGroups(leader, addressed, 9, 2, List.of(quiescent("one"), quiescent("stranger"))));
-        one.expectMessage(PATIENCE, new LeaderQuiescent(quiescent("one").quiescent()));
-        sent.expectMessage(PATIENCE, answer);
+        one.expectMessage(TIMEOUT, new LeaderQuiescent(quiescent("one").quiescent()));
+        sent.expectMessage(TIMEOUT, answer);
         hub.tell(new Quiesces(new GroupId("one"), quiescent("one").quiescent(), List.of(), one.getRef()));
         hub.tell(new StillQuiescent(leader, addressed, 9));
-        sent.expectMessage(PATIENCE, answer);
+        sent.expectMessage(TIMEOUT, answer);
 
-        one.expectMessage(PATIENCE, Wake.INSTANCE);
+        one.expectMessage(TIMEOUT, Wake.INSTANCE);
     }
 
     @Test
-    void afterItHasStoodStillItListensBeforeItWakesAnybody() {
+    void ownPauseDoesNotWakeGroups() {
         AtomicLong clock = new AtomicLong();
         TestProbe<RaftInput> one = kit.createTestProbe();
         ActorRef<NodeHub.Message> halting = leadingOfOne(clock, one);
 
         for (int i = 0; i < 10; i++) {
             clock.addAndGet(Duration.ofMinutes(1).toNanos());
-            StillQuiescent still =
-                    (StillQuiescent) sent.receiveMessage(PATIENCE).message();
+            StillQuiescent still = (StillQuiescent) sent.receiveMessage(TIMEOUT).message();
             halting.tell(new QuiescentGroupsHeard(still.to(), still.version(), true, List.of()));
         }
 
@@ -202,19 +201,22 @@ class NodeHubTest {
     }
 
     @Test
-    void oneThatIsAlwaysLateFindsTheSilentToo() {
+    void constantlyDelayedHubStillDetectsTimeouts() {
         AtomicLong clock = new AtomicLong();
         TestProbe<RaftInput> one = kit.createTestProbe();
         leadingOfOne(clock, one);
 
-        sent.awaitAssert(PATIENCE, () -> {
+        sent.awaitAssert(TIMEOUT, () -> {
             clock.addAndGet(Duration.ofMinutes(1).toNanos());
             one.expectMessage(Duration.ofMillis(50), Wake.INSTANCE);
             return null;
         });
     }
 
-    /** A hub with that clock, on whose node {@code raft} leads a quiescent group; its follower knows so. */
+    /**
+     * Starts a hub with {@code clock} on whose node {@code raft} leads a quiescent group; the follower has acknowledged
+     * that.
+     */
     private ActorRef<NodeHub.Message> leadingOfOne(AtomicLong clock, TestProbe<RaftInput> raft) {
         ActorRef<NodeHub.Message> leading = kit.spawn(NodeHub.create(new HubSetup(
                 OWN,
@@ -227,20 +229,20 @@ class NodeHubTest {
         Contact follower = new Contact("follower.invalid", 7352);
         QuiescentGroup group = quiescent("one");
         leading.tell(new Quiesces(group.group(), group.quiescent(), List.of(follower), raft.getRef()));
-        long version = ((QuiescentGroups) sent.receiveMessage(PATIENCE).message()).version();
+        long version = ((QuiescentGroups) sent.receiveMessage(TIMEOUT).message()).version();
         leading.tell(new QuiescentGroupsHeard(follower, version, true, List.of()));
         return leading;
     }
 
     @Test
-    void aReplicaThatHasEndedIsUnknown() {
+    void reportsAStoppedReplicaAsUnknown() {
         TestProbe<RaftInput> one = hosted("one");
         Contact leader = new Contact("leader.invalid", 7352);
         one.stop();
-        QuiescentGroups told = new QuiescentGroups(leader, OWN, 9, 1, List.of(quiescent("one")));
+        QuiescentGroups list = new QuiescentGroups(leader, OWN, 9, 1, List.of(quiescent("one")));
 
-        sent.awaitAssert(PATIENCE, () -> {
-            hub.tell(told);
+        sent.awaitAssert(TIMEOUT, () -> {
+            hub.tell(list);
             sent.expectMessage(
                     Duration.ofSeconds(1),
                     new Sent(leader, new QuiescentGroupsHeard(OWN, 9, true, List.of(new GroupId("one")))));
@@ -249,7 +251,7 @@ class NodeHubTest {
     }
 
     @Test
-    void allGroupsHearThatTheProcessOfOnesLeaderIsGone() throws IOException {
+    void notifiesAllGroupsOfALeadersCrash() throws IOException {
         TestProbe<RaftInput> one = hosted("one");
         TestProbe<RaftInput> two = hosted("two");
         ServerSocket leader = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
@@ -260,8 +262,8 @@ class NodeHubTest {
         leader.close();
         watching.close();
 
-        one.expectMessage(PATIENCE, heartbeat);
-        one.expectMessage(PATIENCE, new PeerCrashed(SENDER));
-        two.expectMessage(PATIENCE, new PeerCrashed(SENDER));
+        one.expectMessage(TIMEOUT, heartbeat);
+        one.expectMessage(TIMEOUT, new PeerCrashed(SENDER));
+        two.expectMessage(TIMEOUT, new PeerCrashed(SENDER));
     }
 }

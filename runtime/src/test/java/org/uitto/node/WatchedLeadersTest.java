@@ -22,58 +22,58 @@ class WatchedLeadersTest {
                 (node, contact) -> watched.add(node + " at " + contact));
     }
 
-    private void heardFrom(String contact) {
+    private void heartbeatFrom(String contact) {
         leaders.onHeartbeat(B, contact);
     }
 
     @Test
     void watchesEachLeaderOnce() {
-        heardFrom("host:1~7");
+        heartbeatFrom("host:1~7");
         nowMillis += 10_000;
-        heardFrom("host:1~7");
+        heartbeatFrom("host:1~7");
 
         assertEquals(List.of("b at host:1"), watched);
     }
 
     @Test
-    void watchesOneAnewThatWasSilentAfterItsCrash() {
-        heardFrom("host:1~7");
+    void watchesALeaderAgainAfterARealCrash() {
+        heartbeatFrom("host:1~7");
         leaders.crashed(B);
         nowMillis += 300;
-        heardFrom("host:2~9");
+        heartbeatFrom("host:2~9");
 
         assertEquals(List.of("b at host:1", "b at host:2"), watched);
     }
 
     @Test
-    void doesNotWatchOneAgainThatGoesOnThoughItWasTakenForCrashed() {
-        heardFrom("host:1~7");
+    void doesNotWatchAgainAfterAFalseCrashNotice() {
+        heartbeatFrom("host:1~7");
         for (int i = 0; i < 10; i++) {
             leaders.crashed(B);
             nowMillis += 100;
-            heardFrom("host:1~7");
+            heartbeatFrom("host:1~7");
         }
 
         assertEquals(List.of("b at host:1"), watched);
     }
 
     @Test
-    void takesAPauseBetweenSlowHeartbeatsForNoSilence() {
+    void longHeartbeatIntervalDoesNotConfirmACrash() {
         leaders = withHeartbeatsEvery(1000);
-        heardFrom("host:1~7");
+        heartbeatFrom("host:1~7");
         for (int i = 0; i < 10; i++) {
             leaders.crashed(B);
             nowMillis += 1000;
-            heardFrom("host:1~7");
+            heartbeatFrom("host:1~7");
         }
 
         assertEquals(List.of("b at host:1"), watched);
     }
 
     @Test
-    void watchesNobodyWhoseAddressIsNone() {
-        heardFrom("nowhere");
-        heardFrom("host:1~7");
+    void ignoresALeaderWithAnInvalidAddress() {
+        heartbeatFrom("nowhere");
+        heartbeatFrom("host:1~7");
 
         assertEquals(List.of("b at host:1"), watched);
     }

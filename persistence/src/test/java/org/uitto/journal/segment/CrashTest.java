@@ -20,7 +20,7 @@ final class CrashTest {
 
     @ParameterizedTest
     @EnumSource
-    void nothingAcknowledgedIsLostInACrashAtAnyStep(SimulatedDirectory.Leaves leaves) throws IOException {
+    void nothingAcknowledgedIsLostInACrashAtAnyStep(SimulatedDirectory.Survivors leaves) throws IOException {
         int steps = stepsOfWholeRun();
 
         for (int step = 1; step <= steps; step++) {
@@ -50,7 +50,7 @@ final class CrashTest {
             } catch (IOException | JournalLatchedException | JournalFullException e) {
                 assertTrue(disk.hasFailed(), () -> "at a crash only: " + e);
             }
-            List<SimulatedDirectory.Leaves> leaves = List.of(SimulatedDirectory.Leaves.values());
+            List<SimulatedDirectory.Survivors> leaves = List.of(SimulatedDirectory.Survivors.values());
             disk = disk.afterCrash(leaves.get(random.nextInt(leaves.size())), random);
         }
 
@@ -127,7 +127,7 @@ final class CrashTest {
         try (SegmentStore store = Script.open(disk, warnings)) {
             script.check(store);
             found = Script.contents(store);
-            crashedAgain = disk.afterCrash(SimulatedDirectory.Leaves.NOTHING, new Random(0));
+            crashedAgain = disk.afterCrash(SimulatedDirectory.Survivors.NOTHING, new Random(0));
         }
         try (SegmentStore store = Script.open(crashedAgain, warnings)) {
             assertEquals(found, Script.contents(store), "nothing appears or vanishes later");

@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A directory on a disk that keeps what was forced, and of the rest what a crash happens to leave. Each change is a step,
- * and a fault can be set for any step.
+ * A simulated directory. A crash preserves fsynced data and an arbitrary part of the rest. Each change is a step, and a
+ * fault can be injected at any step.
  */
 final class SimulatedDirectory implements Directory {
     private static final int SECTOR_BYTES = 16;
 
-    /** What a crash leaves of what was not forced. */
-    enum Leaves {
+    /** The unsynced changes that survive a crash. */
+    enum Survivors {
         NOTHING,
         ALL,
         /** The first changes, the last of them torn. */
@@ -30,11 +30,11 @@ final class SimulatedDirectory implements Directory {
         SOME_IN_ANY_ORDER
     }
 
-    /** What happens at the step that was chosen. */
+    /** The fault to inject at the chosen step. */
     enum Fault {
         /** The machine stops: that step and all later ones fail. */
         CRASH,
-        /** A force fails and, as Linux does it, leaves pages that were not written looking clean; a write fails. */
+        /** A write or an fsync fails. As on Linux, a failed fsync marks the unwritten pages as clean. */
         IO_ERROR
     }
 
@@ -49,7 +49,7 @@ final class SimulatedDirectory implements Directory {
     private Consumer<BooleanSupplier> whileCreating = hurry -> {};
     private Action beforeForce = () -> {};
 
-    /** Something that others do to the disk. */
+    /** A concurrent operation on the disk. */
     @FunctionalInterface
     interface Action {
         void run() throws IOException;
@@ -76,19 +76,19 @@ final class SimulatedDirectory implements Directory {
         }
     }
 
-    /** Lets {@code kind} happen at the {@code step}th change from now on. */
+    /** Injects {@code kind} at the {@code step}th change from now. */
     void failAt(int step, Fault kind) {
         steps = 0;
         faultStep = step;
         fault = kind;
     }
 
-    /** Has {@code action} done while a file is made, with what tells whether somebody is in a hurry for it. */
+    /** Runs {@code action} during each file creation. Its argument reports whether a writer is waiting for the file. */
     void whileCreating(Consumer<BooleanSupplier> action) {
         whileCreating = action;
     }
 
-    /** Has {@code action} done once, when what was written to a file is about to be forced. */
+    /** Runs {@code action} once, before the next fsync of a file. */
     void beforeForce(Action action) {
         beforeForce = action;
     }
@@ -118,30 +118,30 @@ final class SimulatedDirectory implements Directory {
     }
 
     /** The disk after a restart of the machine. */
-    SimulatedDirectory afterCrash(Leaves leaves, Random random) {
+    SimulatedDirectory afterCrash(Survivors survivors, Random random) {
         SimulatedDirectory after = new SimulatedDirectory();
         Map<String, Content> left = new TreeMap<>(durableNames);
         int ops = unforcedNames.size();
-        int kept = switch (leaves) {
+        int kept = switch (survivors) {
             case NOTHING -> 0;
             case ALL -> ops;
             case SOME_IN_ORDER, SOME_IN_ANY_ORDER -> random.nextInt(ops + 1);
         };
         unforcedNames.subList(0, kept).forEach(op -> op.accept(left));
-        left.forEach((name, content) -> after.put(name, remains(content, leaves, random)));
+        left.forEach((name, content) -> after.put(name, remains(content, survivors, random)));
         return after;
     }
 
-    /** The disk after a restart of the process alone, cache and all. */
+    /** Returns the disk after a process restart, which keeps the page cache. */
     SimulatedDirectory afterKill() {
         isLocked = false;
         faultStep = Integer.MAX_VALUE;
         return this;
     }
 
-    private static byte[] remains(Content content, Leaves leaves, Random random) {
+    private static byte[] remains(Content content, Survivors survivors, Random random) {
         byte[] bytes = content.durable.clone();
-        int whole = switch (leaves) {
+        int whole = switch (survivors) {
             case NOTHING -> 0;
             case ALL -> content.unforced.size();
             case SOME_IN_ORDER -> random.nextInt(content.unforced.size() + 1);
@@ -151,9 +151,9 @@ final class SimulatedDirectory implements Directory {
             Change change = content.unforced.get(i);
             if (i < whole) {
                 System.arraycopy(change.bytes, 0, bytes, change.offset, change.bytes.length);
-            } else if (i == whole && leaves == Leaves.SOME_IN_ORDER) {
+            } else if (i == whole && survivors == Survivors.SOME_IN_ORDER) {
                 System.arraycopy(change.bytes, 0, bytes, change.offset, random.nextInt(change.bytes.length + 1));
-            } else if (leaves == Leaves.SOME_IN_ANY_ORDER) {
+            } else if (survivors == Survivors.SOME_IN_ANY_ORDER) {
                 for (int at = 0; at < change.bytes.length; at += SECTOR_BYTES) {
                     if (random.nextBoolean()) {
                         int length = Math.min(SECTOR_BYTES, change.bytes.length - at);

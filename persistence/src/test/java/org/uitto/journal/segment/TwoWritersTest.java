@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two who write to one journal at once, because the lock was lost: nothing acknowledged goes, or it is told. */
+/** Two writers use one journal because the lock was lost: acknowledged data is kept, or its loss is reported. */
 final class TwoWritersTest {
     private final SimulatedDirectory disk = new SimulatedDirectory();
     private final List<String> warnings = new ArrayList<>();
@@ -23,7 +23,7 @@ final class TwoWritersTest {
         }
     }
 
-    /** Opens the journal though somebody has it. */
+    /** Opens the journal although it is already open. */
     private SegmentStore openToo() throws IOException {
         disk.close();
         return Script.open(disk, warnings);
@@ -37,7 +37,7 @@ final class TwoWritersTest {
     }
 
     @Test
-    void theEarlierOneStopsAndTheLaterOneHasAll() throws IOException {
+    void firstWriterStopsAndSecondHasAllEvents() throws IOException {
         try (SegmentStore earlier = Script.open(disk, warnings)) {
             write(earlier, "a", 1, 3);
             try (SegmentStore later = openToo()) {
@@ -57,7 +57,7 @@ final class TwoWritersTest {
     }
 
     @Test
-    void aWriteThatIsUnderWayWhenAnotherOpensTheJournalIsNotAcknowledged() throws IOException {
+    void inFlightWriteFailsWhenAnotherWriterOpensTheJournal() throws IOException {
         try (SegmentStore earlier = Script.open(disk, warnings)) {
             write(earlier, "a", 1, 3);
             List<SegmentStore> later = new ArrayList<>();
@@ -73,7 +73,7 @@ final class TwoWritersTest {
     }
 
     @Test
-    void whatAnEarlierVersionWroteOverIsTold() throws IOException {
+    void reportsDataOverwrittenByAnEarlierVersion() throws IOException {
         byte[] segment;
         byte[] mark;
         try (SegmentStore old = Script.open(disk, warnings)) {
@@ -82,7 +82,7 @@ final class TwoWritersTest {
             write(old, "a", 4, 6);
             segment = disk.get(FileNames.segment(1)).clone();
             mark = disk.get(FileNames.SYNCED).clone();
-            ByteBuffer.wrap(mark).putLong(mark.length - Long.BYTES, 0); // It does not say who it is.
+            ByteBuffer.wrap(mark).putLong(mark.length - Long.BYTES, 0); // An earlier version writes no writer id.
             System.arraycopy(before, 0, disk.get(FileNames.segment(1)), 0, before.length);
         }
         SimulatedDirectory beforeAll = new SimulatedDirectory();
@@ -91,7 +91,7 @@ final class TwoWritersTest {
 
         try (SegmentStore store = Script.open(beforeAll, warnings)) {
             write(store, "b", 1, 3);
-            // The earlier version goes on from where it was.
+            // The earlier version continues from its own position.
             System.arraycopy(segment, 0, beforeAll.get(FileNames.segment(1)), 0, segment.length);
             System.arraycopy(mark, 0, beforeAll.get(FileNames.SYNCED), 0, mark.length);
 

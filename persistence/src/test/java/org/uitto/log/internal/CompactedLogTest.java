@@ -23,7 +23,7 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.NaiveLog.Entry;
 
-/** The log in memory once its beginning is in a snapshot (paper §7), against a plain map of entries. */
+/** Compares the compacted in-memory log (paper §7) with a plain map of entries. */
 class CompactedLogTest {
     private static EntryBatch batch(long term, long firstIndex, int count) {
         return new EntryBatch(
@@ -56,7 +56,7 @@ class CompactedLogTest {
     }
 
     @Test
-    void looksLikeAPlainMapOfEntriesHoweverItIsCutAndCompacted() {
+    void matchesTheModelUnderRandomTruncationAndCompaction() {
         for (int seed = 0; seed < 400; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             LogWindow log = LogWindowTest.anyLog(random);
@@ -73,7 +73,7 @@ class CompactedLogTest {
                 assertEquals(naive.lengthBytes(0, Long.MAX_VALUE), log.lengthBytes(), where);
                 comparePositions(naive, log, random, where);
                 compareReads(naive, log, random, where);
-                compareRoom(naive, log, random, where);
+                compareRetainedBytes(naive, log, random, where);
             }
         }
     }
@@ -113,8 +113,9 @@ class CompactedLogTest {
         }
     }
 
-    /** That what remains is enough, and that it would not be with the first batch of it gone. */
-    private static void compareRoom(NaiveCompactedLog naive, LogWindow log, SplittableRandom random, String where) {
+    /** Checks that enough bytes are retained, and that they would be too few without the first batch. */
+    private static void compareRetainedBytes(
+            NaiveCompactedLog naive, LogWindow log, SplittableRandom random, String where) {
         long lastIndex = random.nextLong(naive.base.index(), naive.last().index() + 1);
         long keptBytes = random.nextLong(300);
 
@@ -130,7 +131,7 @@ class CompactedLogTest {
     }
 
     @Test
-    void whatWasHandedOutStaysAsItWasWhateverTakesThePlaceOfCompactedEntries() {
+    void returnedEntriesAreUnaffectedByCompaction() {
         for (int seed = 0; seed < 100; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             LogWindow log = LogWindowTest.anyLog(random);
@@ -154,7 +155,7 @@ class CompactedLogTest {
     }
 
     @Test
-    void beginsBehindItsBaseAndKnowsTheTermThere() {
+    void startsAfterItsBaseAndKnowsTheBaseTerm() {
         LogWindow log = eightEntries();
 
         log.apply(compacted(snapshot(3, 6), 3, 5));
@@ -162,13 +163,13 @@ class CompactedLogTest {
         assertEquals(new LogPosition(3, 5), log.base());
         assertEquals(3, log.termAt(5));
         assertTrue(log.contains(new LogPosition(3, 5)));
-        assertFalse(log.contains(new LogPosition(2, 3)), "what was compacted can't be told");
+        assertFalse(log.contains(new LogPosition(2, 3)), "compacted positions are unknown");
         assertEquals(Optional.of(snapshot(3, 6)), log.snapshot());
         assertEquals(6, log.read(6, 8, Long.MAX_VALUE).get(0).firstIndex());
     }
 
     @Test
-    void canBeCompactedToNothingAndGoesOn() {
+    void acceptsAppendsAfterFullCompaction() {
         LogWindow log = eightEntries();
 
         log.apply(compacted(snapshot(3, 8), 3, 8));
@@ -181,7 +182,7 @@ class CompactedLogTest {
 
     @Test
     @DisplayName("D1 an installed snapshot leaves nothing of the log that was there")
-    void anInstalledSnapshotLeavesNothingOfTheLogThatWasThere() {
+    void installedSnapshotReplacesTheWholeLog() {
         LogWindow log = eightEntries();
 
         log.apply(new SnapshotInstalled(snapshot(5, 6)));
@@ -193,8 +194,8 @@ class CompactedLogTest {
     }
 
     @Test
-    @DisplayName("D12 an earlier compaction that is read again takes nothing back")
-    void anEarlierCompactionThatIsReadAgainTakesNothingBack() {
+    @DisplayName("D12 replaying an earlier compaction has no effect")
+    void replayedEarlierCompactionHasNoEffect() {
         LogWindow log = eightEntries();
         log.apply(compacted(snapshot(3, 8), 3, 7));
 
@@ -217,8 +218,8 @@ class CompactedLogTest {
     }
 
     @Test
-    @DisplayName("D17 entries behind what was compacted do not fit")
-    void entriesBehindWhatWasCompactedDoNotFit() {
+    @DisplayName("D17 entries that do not follow the compacted log are rejected")
+    void rejectsAppendsIntoTheCompactedPrefix() {
         LogWindow log = eightEntries();
         log.apply(compacted(snapshot(3, 6), 3, 5));
 
@@ -231,7 +232,7 @@ class CompactedLogTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-1, 0, 4, 9})
-    void knowsNoTermOutsideOfWhatItHolds(long index) {
+    void rejectsIndexesOutsideTheLog(long index) {
         LogWindow log = eightEntries();
         log.apply(compacted(snapshot(3, 6), 3, 5));
 

@@ -23,7 +23,7 @@ class LogWindowTest {
                 new LogPosition(term, firstIndex), NaiveLog.anyPayloads(new SplittableRandom(firstIndex), count));
     }
 
-    /** One whose entries soon rest in small arrays, some of them too large for that, or all kept as they came. */
+    /** Returns a default log, or one that soon packs its entries into small arrays, which some entries do not fit. */
     static LogWindow anyLog(SplittableRandom random) {
         return random.nextInt(4) == 0
                 ? new LogWindow()
@@ -77,7 +77,7 @@ class LogWindowTest {
     }
 
     @Test
-    void whatWasHandedOutStaysAsItWas() {
+    void returnedEntriesAreUnaffectedByLaterAppends() {
         SplittableRandom random = new SplittableRandom(7);
         LogWindow log = new LogWindow(LogPosition.ZERO, new LogArena(100), 20);
         NaiveLog naive = new NaiveLog();
@@ -113,7 +113,7 @@ class LogWindowTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-1, 4, Long.MAX_VALUE})
-    void knowsNoTermBeyondItsEnd(long index) {
+    void rejectsIndexesOutsideTheLog(long index) {
         LogWindow log = new LogWindow();
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(batch(2, 1, 3))));
 
@@ -135,7 +135,7 @@ class LogWindowTest {
     }
 
     @Test
-    void canBeCutToNothing() {
+    void canBeTruncatedCompletely() {
         LogWindow log = new LogWindow();
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(batch(2, 1, 3), batch(3, 4, 2))));
 

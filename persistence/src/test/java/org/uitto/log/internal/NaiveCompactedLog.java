@@ -19,7 +19,7 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.NaiveLog.Entry;
 
-/** A log that is compacted, as a plain map of its entries: what {@link LogWindow} must look like to its readers. */
+/** Reference model for a compacted {@link LogWindow}: a plain map of entries. */
 final class NaiveCompactedLog {
     static final Configuration GROUP = Configuration.of(List.of(new NodeId("a")));
 
@@ -87,7 +87,7 @@ final class NaiveCompactedLog {
         }
     }
 
-    /** A mutation that fits this log: mostly entries, which may cut, and some snapshots. */
+    /** Returns a random valid mutation: mostly appends, which may truncate, and some snapshots. */
     LogMutation anyMutation(SplittableRandom random) {
         int kind = random.nextInt(12);
         if (kind < 3 && last().index() > 0) {

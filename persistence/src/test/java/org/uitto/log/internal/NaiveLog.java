@@ -9,7 +9,7 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Payloads;
 
-/** A log as a plain list of entries: what {@link LogWindow} must look like to its readers. */
+/** Reference model for {@link LogWindow}: a plain list of entries. */
 public final class NaiveLog {
     /** One entry, its body as text. */
     public record Entry(long term, EntryKind kind, String body) {
@@ -71,7 +71,7 @@ public final class NaiveLog {
         return entries;
     }
 
-    /** A mutation that fits this log: it cuts behind any of its entries, and appends a few batches. */
+    /** Returns a random valid mutation that truncates after some entry and appends a few batches. */
     EntriesAppended anyMutation(SplittableRandom random) {
         long keep = random.nextInt(3) == 0 ? random.nextLong(entries.size() + 1L) : entries.size();
         LogPosition prev = positionAt(keep);

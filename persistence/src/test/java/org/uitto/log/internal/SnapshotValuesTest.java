@@ -22,7 +22,7 @@ import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 
-/** Names of snapshots and where they are stored: what they refuse, and what they tell apart. */
+/** Tests the validation, checksums and part counts of snapshot descriptors. */
 class SnapshotValuesTest {
     private static final Configuration GROUP = Configuration.of(List.of(new NodeId("a")));
     private static final LogPosition AT = new LogPosition(2, 9);
@@ -32,8 +32,8 @@ class SnapshotValuesTest {
     }
 
     @Test
-    @DisplayName("H5 a snapshot knows its own bytes and no others")
-    void knowsItsOwnBytesAndNoOthers() {
+    @DisplayName("H5 a snapshot's checksum matches only its own bytes")
+    void checksumMatchesOnlyTheOriginalBytes() {
         byte[] bytes = "123456789".getBytes(StandardCharsets.US_ASCII);
         SnapshotInfo info = SnapshotInfo.of(AT, GROUP, bytes);
 
@@ -55,7 +55,7 @@ class SnapshotValuesTest {
     }
 
     @Test
-    void aFrontThatIsMadeLastCountsAsIfItHadComeFirst() {
+    void prefixAddedLastGivesTheSameChecksum() {
         SplittableRandom random = new SplittableRandom(1);
         for (int round = 0; round < 200; round++) {
             byte[] front = new byte[random.nextInt(50)];
@@ -88,7 +88,7 @@ class SnapshotValuesTest {
     }
 
     @Test
-    void refusesWhatCanBeNoSnapshot() {
+    void rejectsInvalidSnapshotDescriptors() {
         assertThrows(IllegalArgumentException.class, () -> new SnapshotInfo(LogPosition.ZERO, GROUP, 1, 0));
         assertThrows(IllegalArgumentException.class, () -> new SnapshotInfo(AT, GROUP, -1, 0));
         assertThrows(IllegalArgumentException.class, () -> new StoredSnapshot(info(1), 2, 1));

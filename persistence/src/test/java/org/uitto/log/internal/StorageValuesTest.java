@@ -20,7 +20,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 
-/** Storages, starts and configurations: how they compare, and how a configuration stands in a log entry. */
+/** Tests storage ids, incarnations, and the encoding of a configuration in a log entry. */
 class StorageValuesTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
@@ -33,8 +33,8 @@ class StorageValuesTest {
     }
 
     @Test
-    @DisplayName("L4 a configuration stands in the bytes in which it was first written")
-    void aConfigurationStandsInTheBytesInWhichItWasFirstWritten() {
+    @DisplayName("L4 the encoding of a configuration is stable")
+    void configurationEncodingIsStable() {
         String hex = "02" + "0003" + "0161" + "01" + "0000" + "0000000000000000" + "0162" + "01" + "0000"
                 + "0102030405060708" + "0163" + "01" + "0000" + "0000000000000000";
 
@@ -44,8 +44,8 @@ class StorageValuesTest {
     }
 
     @Test
-    @DisplayName("L4 what a group has agreed on stands in a layout of its own, which version 0.1 refuses")
-    void whatAGroupHasAgreedOnStandsInALayoutOfItsOwn() {
+    @DisplayName("L4 an agreed protocol version uses a new encoding, which version 0.1 rejects")
+    void agreedVersionUsesANewEncoding() {
         Configuration agreed = Configuration.of(List.of(A)).speaking(2);
         String hex = "03" + "02" + "0001" + "0161" + "01" + "0000" + "0000000000000000";
 
@@ -94,8 +94,8 @@ class StorageValuesTest {
     }
 
     @Test
-    @DisplayName("K1 a later start of the same data, and one that it has forgotten")
-    void startsAreTold() {
+    @DisplayName("K1 a later incarnation of the same storage is distinguished from a rolled-back one")
+    void distinguishesLaterFromRolledBackIncarnations() {
         NodeIncarnation first = new NodeIncarnation(ONE, 1, 10);
         NodeIncarnation second = new NodeIncarnation(ONE, 2, 20);
         NodeIncarnation secondAgain = new NodeIncarnation(ONE, 2, 21);
@@ -114,7 +114,7 @@ class StorageValuesTest {
     }
 
     @Test
-    void theFirstStorageThatAPeerHasShownStays() {
+    void keepsTheFirstStorageOfAPeer() {
         StorageRecord record =
                 StorageRecord.initial(ONE).withPeerIfAbsent(B, ONE).withPeerIfAbsent(B, TWO);
 

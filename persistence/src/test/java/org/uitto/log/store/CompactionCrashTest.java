@@ -50,11 +50,11 @@ import org.uitto.log.store.SnapshotStorage.StorageSetup;
 import org.uitto.log.store.SnapshotStorage.Use;
 
 /**
- * A node's log and its snapshots together, and a node that ends between any two of the steps in which a log is compacted:
- * the snapshot is stored, the log says that it counts, the journal lets go of what came before (scenario K13).
+ * Crashes a node between any two steps of a compaction: storing the snapshot, recording it in the log, and deleting the
+ * earlier journal events (scenario K13).
  */
 class CompactionCrashTest {
-    /** Which step is the last that was done before the node ended. */
+    /** The last step that completes before the crash. */
     enum Boundary {
         SOME_PARTS_STORED,
         SNAPSHOT_STORED,
@@ -62,7 +62,7 @@ class CompactionCrashTest {
         EVENTS_DELETED
     }
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final GroupId GROUP = new GroupId("g");
     private static final NodeId SELF = new NodeId("a");
     private static final Configuration VOTERS = Configuration.of(List.of(SELF, new NodeId("b"), new NodeId("c")));
@@ -124,7 +124,7 @@ class CompactionCrashTest {
         return ("the state after all entries up to and with " + index).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** What runs on the node from one start to its end. */
+    /** The actors of one incarnation of the node. */
     private final class Node {
         private final ActorRef log;
         private final ActorRef snapshots;
@@ -141,13 +141,13 @@ class CompactionCrashTest {
                     "log-");
             StorageSetup setup = new StorageSetup(GROUP, SELF, PART_BYTES, 4, (to, message) -> {}, System::nanoTime);
             snapshots = actor(SnapshotStorage.props(setup, snapshotOwner.getRef()), "snapshots-");
-            recovered = logOwner.expectMessageClass(Recovered.class, PATIENCE).log();
+            recovered = logOwner.expectMessageClass(Recovered.class, TIMEOUT).log();
         }
 
-        void end() {
+        void stop() {
             for (ActorRef each : List.of(log, snapshots)) {
                 each.tell(PoisonPill.getInstance(), ActorRef.noSender());
-                logOwner.expectTerminated(Adapter.toTyped(each), PATIENCE);
+                logOwner.expectTerminated(Adapter.toTyped(each), TIMEOUT);
             }
         }
 
@@ -155,7 +155,7 @@ class CompactionCrashTest {
             log.tell(new LogStore.Write(++writeNumber, List.of(mutations)), ActorRef.noSender());
             assertEquals(
                     writeNumber,
-                    logOwner.expectMessageClass(Persisted.class, PATIENCE).writeNumber());
+                    logOwner.expectMessageClass(Persisted.class, TIMEOUT).writeNumber());
         }
 
         void append(long fromIndex, long toIndex) {
@@ -179,7 +179,7 @@ class CompactionCrashTest {
             }
             save(index);
             StoredSnapshot saved =
-                    snapshotOwner.expectMessageClass(Saved.class, PATIENCE).snapshot();
+                    snapshotOwner.expectMessageClass(Saved.class, TIMEOUT).snapshot();
             if (last == Boundary.SNAPSHOT_STORED) {
                 return;
             } else if (last == Boundary.EVENTS_DELETED) {
@@ -189,14 +189,14 @@ class CompactionCrashTest {
             write(new PrefixCompacted(saved, at(baseIndex)));
             snapshots.tell(new Use(saved), ActorRef.noSender());
             if (last == Boundary.EVENTS_DELETED) {
-                logOwner.awaitAssert(PATIENCE, () -> {
-                    assertTrue(journal.events().size() < eventsBefore, "the journal has let go of some");
+                logOwner.awaitAssert(TIMEOUT, () -> {
+                    assertTrue(journal.events().size() < eventsBefore, "the journal has deleted some events");
                     return Optional.empty();
                 });
             }
         }
 
-        /** The state that the node starts with, and all entries behind it, together are all that was ever written. */
+        /** Asserts that the recovered snapshot and the entries after it contain everything that was written. */
         void assertHasAll(long lastIndex, long expectedSnapshotIndex) {
             long snapshotIndex = recovered
                     .snapshot()
@@ -215,21 +215,21 @@ class CompactionCrashTest {
                     behind);
             recovered.snapshot().ifPresent(snapshot -> {
                 snapshots.tell(new Load(snapshot), ActorRef.noSender());
-                Loaded loaded = snapshotOwner.expectMessageClass(Loaded.class, PATIENCE);
+                Loaded loaded = snapshotOwner.expectMessageClass(Loaded.class, TIMEOUT);
                 assertEquals(SnapshotInfo.of(at(snapshotIndex), VOTERS, stateAt(snapshotIndex)), snapshot.info());
                 assertArrayEquals(stateAt(snapshotIndex), SnapshotNodes.all(loaded.bytes()));
             });
         }
     }
 
-    @ParameterizedTest(name = "K13 a node that ends after {0} has all, and compacts its log the next time")
+    @ParameterizedTest(name = "K13 a node that crashes after {0} loses nothing, and compacts its log the next time")
     @EnumSource(Boundary.class)
-    void aNodeThatEndsBetweenTwoStepsHasAll(Boundary last) {
+    void crashBetweenCompactionStepsLosesNothing(Boundary last) {
         boolean counts = last == Boundary.COMPACTION_WRITTEN || last == Boundary.EVENTS_DELETED;
         Node node = new Node();
         node.append(1, 8);
         node.compactUpTo(6, 4, last);
-        node.end();
+        node.stop();
         snapshotStore.recover();
 
         Node second = new Node();
@@ -237,21 +237,22 @@ class CompactionCrashTest {
         second.append(9, 12);
         second.compactUpTo(11, 10, Boundary.EVENTS_DELETED);
         second.append(13, 13);
-        second.end();
+        second.stop();
 
         new Node().assertHasAll(13, 11);
     }
 
-    @ParameterizedTest(name = "K13 H11 a node that ends after {0} of its second snapshot starts from one that is whole")
+    @ParameterizedTest(
+            name = "K13 H11 a node that crashes after {0} of its second snapshot recovers from an intact one")
     @EnumSource(Boundary.class)
-    void aNodeThatEndsInItsSecondCompactionHasAll(Boundary last) {
+    void crashDuringTheSecondCompactionLosesNothing(Boundary last) {
         boolean counts = last == Boundary.COMPACTION_WRITTEN || last == Boundary.EVENTS_DELETED;
         Node node = new Node();
         node.append(1, 8);
         node.compactUpTo(6, 4, Boundary.COMPACTION_WRITTEN);
         node.append(9, 12);
         node.compactUpTo(11, 10, last);
-        node.end();
+        node.stop();
         snapshotStore.recover();
 
         new Node().assertHasAll(12, counts ? 11 : 6);

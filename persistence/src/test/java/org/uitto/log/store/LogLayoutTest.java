@@ -32,7 +32,7 @@ import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.TermAndVote;
 
-/** The journal's events as bytes. What stands here is on disks: a layout that changes needs another id. */
+/** Tests the encoding of journal events. These bytes exist on disks, so a changed encoding needs a new id. */
 class LogLayoutTest {
     private static final int LOG_MUTATIONS = 100;
     private static final StorageRecord STORAGE = StorageRecord.initial(new StorageId(7))
@@ -74,7 +74,9 @@ class LogLayoutTest {
                 twoBatches()));
     }
 
-    /** One batch may have the events of a thousand commands: it is no collection of bytes. */
+    /**
+     * A batch may contain the events of a thousand commands, so the collection size limit must not apply to its bytes.
+     */
     @Test
     void readsBackMoreBytesThanACollectionMayHaveElements() {
         KryoLimits limits = new KryoLimits(1 << 20, 10, 10);
@@ -96,8 +98,8 @@ class LogLayoutTest {
     }
 
     @Test
-    @DisplayName("L4 an event stands in the bytes in which it was first written")
-    void anEventStandsInTheBytesInWhichItWasFirstWritten() throws KryoSerializationException {
+    @DisplayName("L4 the encoding of an event is stable")
+    void eventEncodingIsStable() throws KryoSerializationException {
         check.golden(new LogMutations(List.of(new Started(1, 0x0a0b0c0d))), LOG_MUTATIONS, "0101010d0c0b0a");
         check.golden(
                 everything(),
@@ -113,8 +115,8 @@ class LogLayoutTest {
     }
 
     @Test
-    @DisplayName("L4 the identity of a group stands where version 0.1 keeps it without knowing it")
-    void theIdentityOfAGroupStandsAmongThePeers() throws KryoSerializationException {
+    @DisplayName("L4 the group identity is stored where version 0.1 preserves it without knowing it")
+    void groupIdentityIsEncodedAsAPeer() throws KryoSerializationException {
         String name = "302e6964656e746974792e6f662e7468652e67726f75f0"; // "0.identity.of.the.group"
 
         check.golden(
@@ -125,7 +127,7 @@ class LogLayoutTest {
     }
 
     @Test
-    void aSliceOfABatchStandsAsIfItWereWhole() throws KryoSerializationException {
+    void batchSliceIsEncodedLikeAWholeBatch() throws KryoSerializationException {
         EntryBatch slice = twoBatches().batches().get(0).from(301);
 
         check.golden(
@@ -142,7 +144,7 @@ class LogLayoutTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    void damagedBytesAreAnErrorOrAnEvent(LogMutations event) throws KryoSerializationException {
+    void corruptBytesGiveAnErrorOrAnEvent(LogMutations event) throws KryoSerializationException {
         check.mutations(event, event.mutations().size());
     }
 
@@ -150,12 +152,12 @@ class LogLayoutTest {
     @org.junit.jupiter.params.provider.ValueSource(
             strings = {
                 "0109", // A mutation of an unknown kind.
-                "01010000000000", // A start before the first.
-                "0103010102020200", // Batches that do not follow.
+                "01010000000000", // Incarnation 0.
+                "0103010102020200", // Batches that are not contiguous.
                 "ffffffff0f", // More mutations than there can be.
                 "010301010102010101ffffffff07" // More bytes than there are.
             })
-    void whatNobodyHasWrittenIsAnError(String hex) {
+    void rejectsMalformedEvents(String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
 
         org.junit.jupiter.api.Assertions.assertThrows(

@@ -28,17 +28,20 @@ import org.uitto.log.internal.LogWindow;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
 
-/** The durable log on the embedded journal, where messages may be no larger than {@code uitto.kryo.limits} say. */
+/** Tests the durable log on the embedded journal under the size limits of {@code uitto.kryo.limits}. */
 class LogStoreLimitsTest {
     private static final String PERSISTENCE_ID = LogStore.persistenceId(new GroupId("g"), new NodeId("a"), 1);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SMALL = "{ max-message-bytes = 32 KiB, max-collection-size = 20 }";
-    private static final String ROOMY = "{}";
+    private static final String DEFAULT_LIMITS = "{}";
 
     @TempDir
     private Path folder = Path.of("");
 
-    /** What the log holds once these writes, which come together, are durable: under {@code limits}, on what was there before. */
+    /**
+     * Reopens the log under {@code limits}, sends all {@code writes} at once, and returns the log when they are
+     * durable.
+     */
     private LogWindow written(String limits, List<List<LogMutation>> writes) {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("""
                         uitto.kryo.limits %s
@@ -50,7 +53,7 @@ class LogStoreLimitsTest {
             TestProbe<LogNotice> owner = kit.createTestProbe();
             ActorRef store = ((ExtendedActorSystem) Adapter.toClassic(kit.system()))
                     .systemActorOf(LogStore.props(PERSISTENCE_ID, () -> 7, owner.getRef()), "store");
-            LogWindow log = owner.expectMessageClass(Recovered.class, PATIENCE).log();
+            LogWindow log = owner.expectMessageClass(Recovered.class, TIMEOUT).log();
             for (int i = 0; i < writes.size(); i++) {
                 store.tell(new LogStore.Write(i + 1, writes.get(i)), ActorRef.noSender());
                 writes.get(i).stream()
@@ -59,7 +62,7 @@ class LogStoreLimitsTest {
             }
             long durable = 0;
             while (durable < writes.size()) {
-                Persisted persisted = owner.expectMessageClass(Persisted.class, PATIENCE);
+                Persisted persisted = owner.expectMessageClass(Persisted.class, TIMEOUT);
                 durable = persisted.writeNumber();
                 if (durable == writes.size()) {
                     assertEquals(log.last(), persisted.last());
@@ -89,7 +92,7 @@ class LogStoreLimitsTest {
     }
 
     @Test
-    void whatGathersIsDividedIntoEventsThatCanBeWritten() {
+    void splitsBatchedWritesToFitTheLimits() {
         List<List<LogMutation>> writes = new ArrayList<>();
         LogPosition last = LogPosition.ZERO;
         for (int i = 0; i < 100; i++) {
@@ -105,7 +108,7 @@ class LogStoreLimitsTest {
     }
 
     @Test
-    void aWriteThatIsLargerThanAnyEventMayBeIsDividedToo() {
+    void splitsASingleOversizedWrite() {
         EntriesAppended first = appended(LogPosition.ZERO, 200, 1000);
         EntriesAppended replacing = appended(new LogPosition(1, 150), 100, 1000);
 
@@ -116,8 +119,8 @@ class LogStoreLimitsTest {
     }
 
     @Test
-    void whatWasWrittenStaysReadableWhenTheLimitsAreLowered() {
-        LogWindow log = written(ROOMY, List.of(List.of(appended(LogPosition.ZERO, 200, 1000))));
+    void logStaysReadableWhenTheLimitsAreLowered() {
+        LogWindow log = written(DEFAULT_LIMITS, List.of(List.of(appended(LogPosition.ZERO, 200, 1000))));
 
         assertEquals(contents(log), contents(written(SMALL, List.of())));
     }

@@ -54,12 +54,12 @@ import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.log.store.ScriptedJournal.Script;
 import org.uitto.log.store.ScriptedJournal.Treatment;
 
-/** The durable log on a Pekko journal that does as it is told. */
+/** Tests the durable log on a scripted Pekko journal. */
 class LogStoreTest {
     private static final GroupId GROUP = new GroupId("g");
     private static final NodeId SELF = new NodeId("a");
     private static final String PERSISTENCE_ID = LogStore.persistenceId(GROUP, SELF, 1);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private ActorTestKit kit;
     private Script script;
@@ -89,16 +89,16 @@ class LogStoreTest {
                         "store-" + stores);
     }
 
-    private void end(ActorRef store) {
+    private void stopStore(ActorRef store) {
         store.tell(PoisonPill.getInstance(), ActorRef.noSender());
-        kit.<LogNotice>createTestProbe().expectTerminated(Adapter.toTyped(store), PATIENCE);
+        kit.<LogNotice>createTestProbe().expectTerminated(Adapter.toTyped(store), TIMEOUT);
     }
 
     private Recovered recoverOnce() {
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        Recovered recovered = owner.expectMessageClass(Recovered.class, PATIENCE);
-        end(store);
+        Recovered recovered = owner.expectMessageClass(Recovered.class, TIMEOUT);
+        stopStore(store);
         return recovered;
     }
 
@@ -129,7 +129,7 @@ class LogStoreTest {
     }
 
     @Test
-    void beginsEmpty() {
+    void startsEmpty() {
         Recovered recovered = recoverOnce();
 
         assertEquals(LogPosition.ZERO, recovered.log().last());
@@ -138,7 +138,7 @@ class LogStoreTest {
     }
 
     @Test
-    @DisplayName("K1 counts each start, on disk before anything else is said")
+    @DisplayName("K1 persists a new incarnation on each start, before reporting recovery")
     void countsEachStart() {
         for (long start = 1; start <= 5; start++) {
             NodeIncarnation recovered = recoverOnce().start();
@@ -153,13 +153,13 @@ class LogStoreTest {
     void recoversWhatWasReportedDurable() {
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        owner.expectMessageClass(Recovered.class, PATIENCE);
+        owner.expectMessageClass(Recovered.class, TIMEOUT);
 
         write(store, 1, saved(2, "b"), appended(LogPosition.ZERO, 1, 1, 2));
-        assertEquals(new Persisted(1, new LogPosition(2, 3), saved(2, "b").value()), owner.receiveMessage(PATIENCE));
+        assertEquals(new Persisted(1, new LogPosition(2, 3), saved(2, "b").value()), owner.receiveMessage(TIMEOUT));
         write(store, 2, appended(new LogPosition(1, 1), 3));
-        assertEquals(new Persisted(2, new LogPosition(3, 2), saved(2, "b").value()), owner.receiveMessage(PATIENCE));
-        end(store);
+        assertEquals(new Persisted(2, new LogPosition(3, 2), saved(2, "b").value()), owner.receiveMessage(TIMEOUT));
+        stopStore(store);
 
         Recovered recovered = recoverOnce();
         assertEquals(saved(2, "b").value(), recovered.saved());
@@ -169,11 +169,11 @@ class LogStoreTest {
     }
 
     @Test
-    @DisplayName("C17 what is durable is told by position: after a cut it may be a smaller index")
-    void whatIsDurableIsToldByPosition() {
+    @DisplayName("C17 durability is reported by position: after a truncation the index may be smaller")
+    void reportsDurabilityByPosition() {
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        owner.expectMessageClass(Recovered.class, PATIENCE);
+        owner.expectMessageClass(Recovered.class, TIMEOUT);
         script.treatWritesWith(Treatment.HOLD);
 
         write(store, 1, appended(LogPosition.ZERO, 1, 1, 1));
@@ -182,20 +182,20 @@ class LogStoreTest {
 
         assertEquals(
                 new LogPosition(1, 3),
-                owner.expectMessageClass(Persisted.class, PATIENCE).last());
+                owner.expectMessageClass(Persisted.class, TIMEOUT).last());
         assertEquals(
                 new LogPosition(2, 2),
-                owner.expectMessageClass(Persisted.class, PATIENCE).last());
+                owner.expectMessageClass(Persisted.class, TIMEOUT).last());
     }
 
     @Test
-    void whatComesDuringAWriteGathersIntoTheNext() {
+    void batchesWritesThatArriveDuringAWrite() {
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        owner.expectMessageClass(Recovered.class, PATIENCE);
+        owner.expectMessageClass(Recovered.class, TIMEOUT);
         script.treatWritesWith(Treatment.HOLD);
         write(store, 1, appended(LogPosition.ZERO, 1));
-        owner.awaitAssert(PATIENCE, () -> {
+        owner.awaitAssert(TIMEOUT, () -> {
             assertEquals(1, script.heldCount());
             return 0;
         });
@@ -207,12 +207,12 @@ class LogStoreTest {
         store.tell(
                 new org.apache.pekko.actor.Identify(1),
                 Adapter.toClassic(askedBehind.getRef().unsafeUpcast()));
-        askedBehind.receiveMessage(PATIENCE);
+        askedBehind.receiveMessage(TIMEOUT);
         assertEquals(1, script.heldCount());
         script.release();
 
-        assertEquals(1, owner.expectMessageClass(Persisted.class, PATIENCE).writeNumber());
-        assertEquals(500, owner.expectMessageClass(Persisted.class, PATIENCE).writeNumber());
+        assertEquals(1, owner.expectMessageClass(Persisted.class, TIMEOUT).writeNumber());
+        assertEquals(500, owner.expectMessageClass(Persisted.class, TIMEOUT).writeNumber());
         assertEquals(3, script.events().size(), "the start, the first write, all the others");
         assertEquals(499, ((LogMutations) script.events().get(2)).mutations().size());
     }
@@ -252,56 +252,56 @@ class LogStoreTest {
         }
     }
 
-    @ParameterizedTest(name = "H1 K6 nothing is said and nothing is written after a write was treated with {0}")
+    @ParameterizedTest(name = "H1 K6 nothing is acknowledged or written after a write ends with {0}")
     @EnumSource(
             value = Treatment.class,
             names = {"FAIL", "REJECT"})
-    void nothingIsSaidAfterAFailedWrite(Treatment treatment) {
+    void acknowledgesNothingAfterAFailedWrite(Treatment treatment) {
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        owner.expectMessageClass(Recovered.class, PATIENCE);
+        owner.expectMessageClass(Recovered.class, TIMEOUT);
         write(store, 1, appended(LogPosition.ZERO, 1));
-        owner.expectMessageClass(Persisted.class, PATIENCE);
+        owner.expectMessageClass(Persisted.class, TIMEOUT);
         int eventsBefore = script.events().size();
         script.treatWritesWith(treatment);
 
         write(store, 2, appended(new LogPosition(1, 1), 1));
         write(store, 3, appended(new LogPosition(1, 2), 1));
 
-        LogFailed failed = owner.expectMessageClass(LogFailed.class, PATIENCE);
+        LogFailed failed = owner.expectMessageClass(LogFailed.class, TIMEOUT);
         assertTrue(failed.reason().startsWith("The log uitto/g/a in journal scripted "), failed.reason());
         String cause = treatment == Treatment.FAIL ? "the disk is gone" : "not this one";
         assertTrue(failed.reason().contains(cause), failed.reason());
         script.treatWritesWith(Treatment.STORE);
-        owner.expectTerminated(Adapter.toTyped(store), PATIENCE);
+        owner.expectTerminated(Adapter.toTyped(store), TIMEOUT);
         assertEquals(eventsBefore, script.events().size(), "never tried again");
         owner.expectNoMessage(Duration.ofMillis(50));
     }
 
     @Test
-    @DisplayName("H1 K6 a start that can't be counted is no start")
-    void aStartThatCantBeCountedIsNoStart() {
+    @DisplayName("H1 K6 the start fails if the incarnation cannot be persisted")
+    void startFailsIfTheIncarnationCannotBePersisted() {
         script.treatWritesWith(Treatment.FAIL);
         TestProbe<LogNotice> owner = kit.createTestProbe();
 
         store(owner);
 
-        owner.expectMessageClass(LogFailed.class, PATIENCE);
+        owner.expectMessageClass(LogFailed.class, TIMEOUT);
     }
 
     private void assertFailsToRecover(String reason) {
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
 
-        LogFailed failed = owner.expectMessageClass(LogFailed.class, PATIENCE);
+        LogFailed failed = owner.expectMessageClass(LogFailed.class, TIMEOUT);
         assertTrue(failed.reason().contains("cannot be recovered"), failed.reason());
         assertTrue(failed.reason().contains(reason), failed.reason());
-        owner.expectTerminated(Adapter.toTyped(store), PATIENCE);
+        owner.expectTerminated(Adapter.toTyped(store), TIMEOUT);
     }
 
     @Test
-    @DisplayName("H16 a log that can't be read is not begun anew")
-    void aLogThatCantBeReadIsNotBegunAnew() {
+    @DisplayName("H16 an unreadable log is not recreated")
+    void unreadableLogIsNotRecreated() {
         List<LogMutations> events = List.of(new LogMutations(List.of(appended(LogPosition.ZERO, 1, 1))));
         script.stored(PERSISTENCE_ID, events);
         script.failReplays(new IllegalStateException("record 7 is damaged"));
@@ -311,15 +311,15 @@ class LogStoreTest {
     }
 
     @Test
-    void aJournalThatDoesNotKnowItsEndIsNotBegunAnew() {
+    void recoveryFailsWithoutTheHighestSequenceNumber() {
         script.failReadingTheHighestNumber(new IllegalStateException("no such directory"));
 
         assertFailsToRecover("no such directory");
     }
 
     @Test
-    @DisplayName("K7 K12 events that do not follow from each other are not made into a log")
-    void eventsThatDoNotFollowAreNotMadeIntoALog() {
+    @DisplayName("K7 K12 inconsistent events fail the recovery")
+    void recoveryFailsOnInconsistentEvents() {
         script.stored(
                 PERSISTENCE_ID,
                 List.of(
@@ -330,8 +330,8 @@ class LogStoreTest {
     }
 
     @Test
-    @DisplayName("H10 whichever event is missing between two others or at the end, the log is not taken for whole")
-    void whicheverEventIsMissingTheLogIsNotTakenForWhole() {
+    @DisplayName("H10 an event missing in the middle or at the end fails the recovery")
+    void recoveryFailsIfAnEventIsMissing() {
         StoredSnapshot snapshot = new StoredSnapshot(
                 SnapshotInfo.of(new LogPosition(1, 2), Configuration.of(List.of(SELF)), new byte[3]), 1, 1);
         List<LogMutations> events = List.of(
@@ -348,17 +348,17 @@ class LogStoreTest {
 
             ActorRef store = store(owner);
 
-            LogFailed failed = owner.expectMessageClass(LogFailed.class, PATIENCE);
+            LogFailed failed = owner.expectMessageClass(LogFailed.class, TIMEOUT);
             assertTrue(failed.reason().contains("events are missing from the journal"), failed.reason());
             assertTrue(failed.reason().contains("sequence number " + (missing - 1)), failed.reason());
             assertTrue(failed.damaged(), "its peers have what it lacks");
-            owner.expectTerminated(Adapter.toTyped(store), PATIENCE);
+            owner.expectTerminated(Adapter.toTyped(store), TIMEOUT);
         }
     }
 
     @Test
-    @DisplayName("H10 a log that begins behind a compaction of which nothing is known is not taken for whole")
-    void aLogThatBeginsBehindAnUnknownCompactionIsNotTakenForWhole() {
+    @DisplayName("H10 a log that starts after an unknown compaction fails the recovery")
+    void recoveryFailsIfThePrefixIsMissingWithoutASnapshot() {
         script.stored(
                 PERSISTENCE_ID,
                 List.of(
@@ -370,9 +370,8 @@ class LogStoreTest {
     }
 
     @Test
-    @DisplayName(
-            "D17 entries that were cut off stand before those that cut them, in an event that outlives a compaction")
-    void whatWasCutOffMayBeginBehindWhatTheLogBeginsWith() {
+    @DisplayName("D17 truncated entries may precede their replacements in an event that outlives a compaction")
+    void recoversWhenTruncatedEntriesStartAfterTheLogBase() {
         LogPosition cutAt = new LogPosition(1, 8);
         StoredSnapshot snapshot = new StoredSnapshot(
                 SnapshotInfo.of(new LogPosition(2, 9), Configuration.of(List.of(SELF)), new byte[3]), 1, 1);
@@ -404,12 +403,12 @@ class LogStoreTest {
                 new StoredSnapshot(SnapshotInfo.of(new LogPosition(3, 3), committed, new byte[3]), 1, 1);
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        owner.expectMessageClass(Recovered.class, PATIENCE);
+        owner.expectMessageClass(Recovered.class, TIMEOUT);
         write(store, 1, appended(LogPosition.ZERO, 1, 1), readmission);
         write(store, 2, new SnapshotInstalled(snapshot));
-        owner.expectMessageClass(Persisted.class, PATIENCE);
-        owner.expectMessageClass(Persisted.class, PATIENCE);
-        end(store);
+        owner.expectMessageClass(Persisted.class, TIMEOUT);
+        owner.expectMessageClass(Persisted.class, TIMEOUT);
+        stopStore(store);
 
         LogWindow log = recoverOnce().log();
 
@@ -418,22 +417,22 @@ class LogStoreTest {
     }
 
     @Test
-    @DisplayName("A15 a storage has one name, from its first start on, and it outlives a compaction")
-    void aStorageHasOneName() {
+    @DisplayName("A15 a storage keeps its id from its first start, also across a compaction")
+    void storageIdSurvivesRestartsAndCompaction() {
         StorageRecord first = recoverOnce().storage();
-        assertFalse(first.admitted(), "whether it is the first of its node only the peers can tell");
+        assertFalse(first.admitted(), "only the peers know whether it is the node's first storage");
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        assertEquals(first, owner.expectMessageClass(Recovered.class, PATIENCE).storage());
+        assertEquals(first, owner.expectMessageClass(Recovered.class, TIMEOUT).storage());
         StorageRecord known = first.withPeerIfAbsent(new NodeId("b"), new StorageId(7))
                 .withAdmission(StorageRecord.Admission.BY_THE_LOG);
         StoredSnapshot snapshot = new StoredSnapshot(
                 SnapshotInfo.of(new LogPosition(1, 2), Configuration.of(List.of(SELF)), new byte[3]), 1, 1);
         write(store, 1, new StorageSaved(known), appended(LogPosition.ZERO, 1, 1, 1));
         write(store, 2, new PrefixCompacted(snapshot, new LogPosition(1, 2)));
-        owner.expectMessageClass(Persisted.class, PATIENCE);
-        owner.expectMessageClass(Persisted.class, PATIENCE);
-        end(store);
+        owner.expectMessageClass(Persisted.class, TIMEOUT);
+        owner.expectMessageClass(Persisted.class, TIMEOUT);
+        stopStore(store);
 
         Recovered recovered = recoverOnce();
         assertEquals(known, recovered.storage());
@@ -443,21 +442,20 @@ class LogStoreTest {
     }
 
     @Test
-    @DisplayName("A15 a log that was discarded begins anew, with term and vote, under another name")
-    void aDiscardedLogBeginsAnew() {
+    @DisplayName("A15 a discarded log restarts empty, with its term and vote and a new storage id")
+    void discardedLogRestartsWithANewStorageId() {
         TestProbe<LogNotice> owner = kit.createTestProbe();
         ActorRef store = store(owner);
-        StorageRecord first =
-                owner.expectMessageClass(Recovered.class, PATIENCE).storage();
+        StorageRecord first = owner.expectMessageClass(Recovered.class, TIMEOUT).storage();
         StorageRecord renamed =
                 first.withAdmission(StorageRecord.Admission.BY_THE_LOG).withNewStorageId(new StorageId(9));
         write(store, 1, saved(4, "b"), appended(LogPosition.ZERO, 1, 2, 4));
         write(store, 2, new LogDiscarded(), new StorageSaved(renamed));
-        owner.expectMessageClass(Persisted.class, PATIENCE);
-        assertEquals(new Persisted(2, LogPosition.ZERO, saved(4, "b").value()), owner.receiveMessage(PATIENCE));
+        owner.expectMessageClass(Persisted.class, TIMEOUT);
+        assertEquals(new Persisted(2, LogPosition.ZERO, saved(4, "b").value()), owner.receiveMessage(TIMEOUT));
         write(store, 3, appended(LogPosition.ZERO, 5));
-        owner.expectMessageClass(Persisted.class, PATIENCE);
-        end(store);
+        owner.expectMessageClass(Persisted.class, TIMEOUT);
+        stopStore(store);
 
         Recovered recovered = recoverOnce();
         assertEquals(new LogPosition(5, 1), recovered.log().last());
@@ -465,7 +463,7 @@ class LogStoreTest {
         assertEquals(renamed, recovered.storage());
     }
 
-    /** What a journal throws that knows whose events are damaged. */
+    /** A journal exception that identifies the persistence id with corrupt events. */
     private static final class Damage extends RuntimeException implements DamagedEvents {
         private static final long serialVersionUID = 1L;
 
@@ -482,24 +480,24 @@ class LogStoreTest {
         }
     }
 
-    private boolean saysThatItIsDamaged(Optional<String> persistenceId) {
+    private boolean isReportedCorrupt(Optional<String> persistenceId) {
         script.stored(PERSISTENCE_ID, List.of(new LogMutations(List.of(appended(LogPosition.ZERO, 1)))));
         script.failReplays(new IllegalStateException("wrapped", new Damage(persistenceId)));
         TestProbe<LogNotice> owner = kit.createTestProbe();
         store(owner);
-        return owner.expectMessageClass(LogFailed.class, PATIENCE).damaged();
+        return owner.expectMessageClass(LogFailed.class, TIMEOUT).damaged();
     }
 
     @Test
-    @DisplayName("H16 a log is damaged if the journal says so of it, and not if it can't tell of which")
-    void aLogIsDamagedIfTheJournalSaysSo() {
-        assertTrue(saysThatItIsDamaged(Optional.of(PERSISTENCE_ID)));
-        assertFalse(saysThatItIsDamaged(Optional.of("uitto/g/b")));
-        assertFalse(saysThatItIsDamaged(Optional.empty()));
+    @DisplayName("H16 a log is corrupt only if the journal reports that for its persistence id")
+    void logIsCorruptOnlyIfTheJournalNamesIt() {
+        assertTrue(isReportedCorrupt(Optional.of(PERSISTENCE_ID)));
+        assertFalse(isReportedCorrupt(Optional.of("uitto/g/b")));
+        assertFalse(isReportedCorrupt(Optional.empty()));
     }
 
     @Test
-    void aLogThatWasGivenUpIsNotWrittenOver() {
+    void eachGenerationHasItsOwnPersistenceId() {
         assertEquals("uitto/g/a", LogStore.persistenceId(GROUP, SELF, 1));
         assertEquals("uitto/g/generation-2/a", LogStore.persistenceId(GROUP, SELF, 2));
     }

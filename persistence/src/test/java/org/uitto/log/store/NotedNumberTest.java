@@ -21,7 +21,7 @@ class NotedNumberTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 127, 128, 16_383, 16_384, 1L << 40, Long.MAX_VALUE >>> 14})
-    void whoKnowsNothingOfTheNoteReadsTheNumberAllTheSame(long value) {
+    void plainVarintReaderIgnoresThePadding(long value) {
         for (int note = 0; note <= 2; note++) {
             byte[] bytes = written(value, note);
             Input input = new Input(bytes);
@@ -33,7 +33,7 @@ class NotedNumberTest {
     }
 
     @Test
-    void withoutANoteItIsAnyNumber() {
+    void zeroNoteGivesAPlainVarint() {
         Output output = new Output(16);
         output.writeVarLong(300, true);
 
@@ -41,13 +41,13 @@ class NotedNumberTest {
     }
 
     @Test
-    void whatThereIsNoRoomForIsLeftOut() {
+    void noteIsCappedAtTheAvailablePadding() {
         assertEquals(new NotedNumber(300, 7), NotedNumber.read(new Input(written(300, 20))));
         assertEquals(new NotedNumber(Long.MAX_VALUE, 0), NotedNumber.read(new Input(written(Long.MAX_VALUE, 3))));
     }
 
     @Test
-    void aNumberWithoutAnEndIsRefused() {
+    void rejectsAnUnterminatedVarint() {
         byte[] endless = new byte[12];
         Arrays.fill(endless, (byte) 0x80);
 

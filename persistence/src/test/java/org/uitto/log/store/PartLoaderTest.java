@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.store.PartLoader.Part;
 import scala.Option;
 
-/** Which part an answer of the store is taken for, and which parts are remembered. */
+/** Tests how store replies are matched to snapshot parts, and which parts are cached. */
 class PartLoaderTest {
     private static final Part ONE = new Part(0, 1);
     private static final Part TWO = new Part(0, 2);
@@ -47,7 +47,7 @@ class PartLoaderTest {
     }
 
     @Test
-    void whoeverAsksAgainMeanwhileHasNothingLoadedAgain() {
+    void concurrentReadsOfAPartShareOneLoad() {
         read(ONE);
         read(ONE);
         read(ONE);
@@ -59,7 +59,7 @@ class PartLoaderTest {
     }
 
     @Test
-    void remembersTheLastPart() {
+    void cachesTheLastPart() {
         read(ONE);
         loaded(11);
         read(ONE);
@@ -73,7 +73,7 @@ class PartLoaderTest {
     }
 
     @Test
-    void saysThatThereIsNoneAndWhyAndRemembersNeither() {
+    void reportsMissingAndFailedPartsWithoutCachingThem() {
         read(ONE);
         loader.onLoaded(new LoadSnapshotResult(Option.empty(), 1));
         read(ONE);
@@ -85,7 +85,7 @@ class PartLoaderTest {
     }
 
     @Test
-    void ignoresAnAnswerThatNobodyAskedFor() {
+    void ignoresAnUnsolicitedReply() {
         loaded(99);
         read(ONE);
         loaded(11);
@@ -94,7 +94,7 @@ class PartLoaderTest {
     }
 
     @Test
-    void remembersNothingThatWasAskedBeforeASlotWasWritten() {
+    void doesNotCacheLoadsRequestedBeforeInvalidation() {
         read(ONE);
         read(TWO);
         loader.invalidate();
@@ -109,7 +109,7 @@ class PartLoaderTest {
     }
 
     @Test
-    void forgetsWhatItRemembers() {
+    void invalidationClearsTheCache() {
         read(ONE);
         loaded(11);
         loader.invalidate();

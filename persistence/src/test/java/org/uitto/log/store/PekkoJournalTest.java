@@ -31,7 +31,7 @@ import org.uitto.log.store.LogNotice.Recovered;
 
 /** The durable log on a journal of Pekko's own, which turns each event into bytes and back. */
 class PekkoJournalTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(LogStore.JOURNAL_SETTING
                     + " = pekko.persistence.journal.inmem\npekko.persistence.journal.inmem.test-serialization = on")
             .withFallback(ConfigFactory.load()));
@@ -57,12 +57,12 @@ class PekkoJournalTest {
 
     private void write(ActorRef store, long number, LogMutation... mutations) {
         store.tell(new LogStore.Write(number, List.of(mutations)), ActorRef.noSender());
-        assertEquals(number, owner.expectMessageClass(Persisted.class, PATIENCE).writeNumber());
+        assertEquals(number, owner.expectMessageClass(Persisted.class, TIMEOUT).writeNumber());
     }
 
     private void end(ActorRef store) {
         store.tell(PoisonPill.getInstance(), ActorRef.noSender());
-        owner.expectTerminated(Adapter.toTyped(store), PATIENCE);
+        owner.expectTerminated(Adapter.toTyped(store), TIMEOUT);
     }
 
     private static EntryBatch batch(long term, long index, String... bodies) {
@@ -74,18 +74,18 @@ class PekkoJournalTest {
     }
 
     @Test
-    void recoversTermVoteAndEntriesAsTheyWereCutAndAppended() {
+    void recoversTermVoteAndEntriesAfterATruncation() {
         TermAndVote saved = new TermAndVote(3, Optional.of(new NodeId("b")));
         ActorRef store = store("orders", "a");
         assertEquals(
-                1, owner.expectMessageClass(Recovered.class, PATIENCE).start().incarnation());
+                1, owner.expectMessageClass(Recovered.class, TIMEOUT).start().incarnation());
         write(store, 1, new EntriesAppended(LogPosition.ZERO, List.of(batch(1, 1, "one", "two", "three"))));
         write(store, 2, new TermAndVoteSaved(saved));
         write(store, 3, new EntriesAppended(new LogPosition(1, 2), List.of(batch(3, 3, "other"))));
         end(store);
 
         store = store("orders", "a");
-        Recovered recovered = owner.expectMessageClass(Recovered.class, PATIENCE);
+        Recovered recovered = owner.expectMessageClass(Recovered.class, TIMEOUT);
         end(store);
 
         assertEquals(2, recovered.start().incarnation());
@@ -98,19 +98,19 @@ class PekkoJournalTest {
     @Test
     void groupsAndNodesShareNothing() {
         ActorRef one = store("one", "a");
-        owner.expectMessageClass(Recovered.class, PATIENCE);
+        owner.expectMessageClass(Recovered.class, TIMEOUT);
         write(one, 1, new EntriesAppended(LogPosition.ZERO, List.of(batch(1, 1, "one"))));
         end(one);
 
         ActorRef other = store("two", "a");
         assertEquals(
                 LogPosition.ZERO,
-                owner.expectMessageClass(Recovered.class, PATIENCE).log().last());
+                owner.expectMessageClass(Recovered.class, TIMEOUT).log().last());
         end(other);
         ActorRef another = store("one", "b");
         assertEquals(
                 LogPosition.ZERO,
-                owner.expectMessageClass(Recovered.class, PATIENCE).log().last());
+                owner.expectMessageClass(Recovered.class, TIMEOUT).log().last());
         end(another);
     }
 }

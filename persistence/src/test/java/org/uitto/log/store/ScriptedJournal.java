@@ -16,7 +16,7 @@ import scala.concurrent.Future;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** A journal in memory that does with each write what a test tells it to. Found by the setting {@code script}. */
+/** An in-memory journal that a test controls. The setting {@code script} names its script. */
 public final class ScriptedJournal extends AsyncWriteJournal {
     private static final Map<String, Script> SCRIPTS = new ConcurrentHashMap<>();
 
@@ -27,7 +27,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
         this.script = of(config.getString("script"));
     }
 
-    /** The script of this name, made with the first call. */
+    /** Returns the script with this name, creating it on the first call. */
     static Script of(String name) {
         return SCRIPTS.computeIfAbsent(name, added -> new Script());
     }
@@ -40,7 +40,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
         REJECT
     }
 
-    /** What the journal holds, and what it will do next. Thread-safe. */
+    /** The journal's contents and its next behavior. Thread-safe. */
     static final class Script {
         private final List<PersistentRepr> stored = new ArrayList<>();
         private final List<Runnable> held = new ArrayList<>();
@@ -55,7 +55,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
             treatment = newTreatment;
         }
 
-        /** Deletes what it is asked to from now on; before, it fails to. */
+        /** Makes deletions succeed from now on; by default they fail. */
         synchronized void allowDeletes() {
             deletes = true;
         }
@@ -104,7 +104,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
             highestSequenceNr = stored.size();
         }
 
-        /** Loses the event of this number, though it knows that there was one. */
+        /** Drops this event but keeps the highest sequence number. */
         synchronized void lose(long sequenceNr) {
             stored.removeIf(event -> event.sequenceNr() == sequenceNr);
         }

@@ -18,7 +18,7 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
-/** A snapshot store in memory that does what a test tells it to. Found by the setting {@code script}. */
+/** An in-memory snapshot store that a test controls. The setting {@code script} names its script. */
 public final class ScriptedSnapshotStore extends SnapshotStore {
     private static final Map<String, Script> SCRIPTS = new ConcurrentHashMap<>();
 
@@ -29,21 +29,21 @@ public final class ScriptedSnapshotStore extends SnapshotStore {
         this.script = of(config.getString("script"));
     }
 
-    /** The script of this name, made with the first call. */
+    /** Returns the script with this name, creating it on the first call. */
     static Script of(String name) {
         return SCRIPTS.computeIfAbsent(name, added -> new Script());
     }
 
-    /** What is asked of a store. */
+    /** The type of a store operation. */
     enum Kind {
         SAVE,
         LOAD,
         CLEAR
     }
 
-    /** What the store holds, and what it will do next. Thread-safe. */
+    /** The store's contents and its next behavior. Thread-safe. */
     static final class Script {
-        private static final Duration PATIENCE = Duration.ofSeconds(60);
+        private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
         private final Map<String, NavigableMap<Long, byte[]>> stored = new ConcurrentHashMap<>();
         private final List<Runnable> held = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class ScriptedSnapshotStore extends SnapshotStore {
 
         /** Waits until something is held. */
         synchronized void awaitHeld() {
-            long endNanos = System.nanoTime() + PATIENCE.toNanos();
+            long endNanos = System.nanoTime() + TIMEOUT.toNanos();
             try {
                 while (held.isEmpty()) {
                     long leftMillis =
@@ -75,21 +75,21 @@ public final class ScriptedSnapshotStore extends SnapshotStore {
             }
         }
 
-        /** Does what is held; what is asked then is held again. */
+        /** Runs the held operations; later ones are held again. */
         synchronized void doHeld() {
             List<Runnable> due = List.copyOf(held);
             held.clear();
             due.forEach(Runnable::run);
         }
 
-        /** Does all that is asked from now on, and what was held, in its order. */
+        /** Stops failing and holding operations, and runs the held ones in order. */
         synchronized void recover() {
             failing = Optional.empty();
             holding = Optional.empty();
             doHeld();
         }
 
-        /** The parts of this persistence id, by number; what is changed in it is changed in the store. */
+        /** Returns a live view of the parts of this persistence id, by number. */
         NavigableMap<Long, byte[]> parts(String persistenceId) {
             return stored.computeIfAbsent(persistenceId, added -> new TreeMap<>());
         }

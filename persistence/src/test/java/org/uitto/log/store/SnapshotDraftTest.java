@@ -28,7 +28,7 @@ import org.uitto.log.store.SnapshotStorage.Load;
 import org.uitto.log.store.SnapshotStorage.Save;
 import org.uitto.log.store.SnapshotStorage.Use;
 
-/** Snapshots that go to the disk while they are made. */
+/** Tests snapshots that are streamed to disk while they are serialized. */
 @Timeout(120)
 @SuppressWarnings("NullAway.Init") // Set before each test.
 class SnapshotDraftTest {
@@ -45,13 +45,13 @@ class SnapshotDraftTest {
         nodes.close();
     }
 
-    /** Makes {@code all} on a thread of its own, the first {@code frontBytes} last. */
-    private static CompletableFuture<Void> make(SnapshotDraft draft, byte[] all, int frontBytes, int pieceBytes) {
+    /** Writes {@code all} on a new thread, the first {@code frontBytes} last. */
+    private static CompletableFuture<Void> produce(SnapshotDraft draft, byte[] all, int frontBytes, int chunkBytes) {
         return CompletableFuture.runAsync(
                 () -> {
                     draft.leaveRoom(frontBytes);
-                    for (int at = frontBytes; at < all.length; at += pieceBytes) {
-                        draft.add(ByteString.fromArray(all, at, Math.min(pieceBytes, all.length - at)));
+                    for (int at = frontBytes; at < all.length; at += chunkBytes) {
+                        draft.add(ByteString.fromArray(all, at, Math.min(chunkBytes, all.length - at)));
                     }
                     draft.finish(Arrays.copyOf(all, frontBytes));
                 },
@@ -59,13 +59,13 @@ class SnapshotDraftTest {
     }
 
     @Test
-    void whatIsReadBackIsWhatWasMadeHoweverFrontPiecesAndBufferFall() throws Exception {
+    void roundTripsWithAnyPrefixChunkAndBufferSize() throws Exception {
         SplittableRandom random = new SplittableRandom(1);
         for (int index = 1; index <= 300; index++) {
             byte[] all = bytes(index, random.nextInt(120));
             SnapshotDraft draft = new SnapshotDraft(1 + random.nextInt(60));
             CompletableFuture<Void> made =
-                    make(draft, all, random.nextInt(Math.min(all.length, 35) + 1), 1 + random.nextInt(30));
+                    produce(draft, all, random.nextInt(Math.min(all.length, 35) + 1), 1 + random.nextInt(30));
             draft.ready().toCompletableFuture().get();
 
             nodes.tell("a", new Save(at(index), GROUP, draft));
@@ -83,9 +83,9 @@ class SnapshotDraftTest {
     }
 
     @Test
-    void itsMakerGetsNoFurtherThanTheBufferUntilItIsAbandoned() throws Exception {
+    void producerBlocksOnAFullBufferUntilAbandoned() throws Exception {
         SnapshotDraft draft = new SnapshotDraft(100);
-        CompletableFuture<Void> made = make(draft, bytes(1, 1000), 0, 10);
+        CompletableFuture<Void> made = produce(draft, bytes(1, 1000), 0, 10);
 
         draft.ready().toCompletableFuture().get();
         draft.abandon();
@@ -97,7 +97,7 @@ class SnapshotDraftTest {
     }
 
     @Test
-    void aMakerThatFailsInTheMidstLeavesRoomForTheNext() {
+    void failedProducerDoesNotBlockTheNextSnapshot() {
         SnapshotDraft draft = new SnapshotDraft(100);
         draft.add(ByteString.fromArray(bytes(1, 35)));
         nodes.tell("a", new Save(at(1), GROUP, draft));
@@ -109,14 +109,14 @@ class SnapshotDraftTest {
     }
 
     @Test
-    void nobodyWaitsForAStorageThatIsBusyOrHasEnded() {
+    void producerIsCancelledIfTheStorageIsBusyOrStopped() {
         SnapshotDraft first = new SnapshotDraft(100);
         SnapshotDraft second = new SnapshotDraft(100);
         nodes.tell("a", new Save(at(1), GROUP, first));
         nodes.tell("a", new Save(at(2), GROUP, second));
         assertEquals(at(2), nodes.next(NotSaved.class).position());
 
-        nodes.end("a");
+        nodes.stop("a");
 
         for (SnapshotDraft draft : new SnapshotDraft[] {first, second}) {
             assertThrows(CancellationException.class, () -> draft.add(ByteString.fromArray(new byte[200])));

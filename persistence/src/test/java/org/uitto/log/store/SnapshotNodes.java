@@ -36,25 +36,25 @@ import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
 
-/** Storages of several nodes; their network, their timers and their clock are in the test's hand. */
+/** The snapshot storages of several nodes, with a network, timers and a clock that the test controls. */
 final class SnapshotNodes implements AutoCloseable {
     static final Configuration GROUP = Configuration.of(List.of(new NodeId("a"), new NodeId("b")));
     static final int PART_BYTES = 10;
     static final int CHUNK_BYTES = 4;
 
-    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
-    /** Something that a storage did. */
-    sealed interface Deed {}
+    /** An observed action of a storage. */
+    sealed interface Action {}
 
-    /** It sent something. */
-    record Sent(NodeId to, SnapshotTransfer message) implements Deed {}
+    /** A message to another node. */
+    record Sent(NodeId to, SnapshotTransfer message) implements Action {}
 
-    /** It told its owner something. */
-    record Told(SnapshotNotice notice) implements Deed {}
+    /** A notice to the storage's owner. */
+    record Notified(SnapshotNotice notice) implements Action {}
 
     private final ActorTestKit kit;
-    private final BlockingDeque<Deed> deeds = new LinkedBlockingDeque<>();
+    private final BlockingDeque<Action> actions = new LinkedBlockingDeque<>();
     private final Map<String, ActorRef> storages = new HashMap<>();
     private final AtomicLong clockNanos = new AtomicLong();
     private int started;
@@ -67,7 +67,7 @@ final class SnapshotNodes implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
     }
 
-    /** The name of a test's script, which no other test has. */
+    /** Returns a unique script name for a test. */
     static String scriptOf(TestInfo test) {
         return test.getTestMethod().orElseThrow() + " " + test.getDisplayName();
     }
@@ -89,7 +89,7 @@ final class SnapshotNodes implements AutoCloseable {
         started++;
         org.apache.pekko.actor.typed.ActorRef<SnapshotNotice> owner =
                 kit.spawn(Behaviors.receiveMessage((SnapshotNotice notice) -> {
-                    deeds.add(new Told(notice));
+                    actions.add(new Notified(notice));
                     return Behaviors.same();
                 }));
         StorageSetup given = new StorageSetup(
@@ -97,7 +97,7 @@ final class SnapshotNodes implements AutoCloseable {
                 new NodeId(node),
                 PART_BYTES,
                 CHUNK_BYTES,
-                (to, message) -> deeds.add(new Sent(to, message)),
+                (to, message) -> actions.add(new Sent(to, message)),
                 clockNanos::get);
         storages.put(
                 node,
@@ -105,7 +105,7 @@ final class SnapshotNodes implements AutoCloseable {
                         .systemActorOf(SnapshotStorage.props(given, owner), "storage-" + started));
     }
 
-    void end(String node) {
+    void stop(String node) {
         ActorRef storage = storage(node);
         storage.tell(PoisonPill.getInstance(), ActorRef.noSender());
         kit.createTestProbe().expectTerminated(Adapter.toTyped(storage), Duration.ofSeconds(60));
@@ -123,12 +123,12 @@ final class SnapshotNodes implements AutoCloseable {
         tell(sent.to().value(), sent.message());
     }
 
-    /** Has all who wait for an answer ask again. */
+    /** Advances time so that all pending requests are retried. */
     void timePasses() {
-        ManualTime.get(kit.system()).timePasses(ASK_AGAIN);
+        ManualTime.get(kit.system()).timePasses(RETRY_INTERVAL);
     }
 
-    /** Delivers so many questions to {@code from}, and their answers. */
+    /** Delivers {@code count} chunk requests to {@code from}, and their replies. */
     void takeChunks(String from, int count) {
         for (int chunk = 0; chunk < count; chunk++) {
             deliver(next(Sent.class));
@@ -138,14 +138,14 @@ final class SnapshotNodes implements AutoCloseable {
         }
     }
 
-    /** What a storage did next, which must be of this type, though some answer may have to time out first. */
+    /** Returns the next action, which must have this type, advancing time until there is one. */
     <T> T nextInTime(Class<T> type) {
-        Deed deed = poll();
-        while (deed == null) {
+        Action action = poll();
+        while (action == null) {
             ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(10));
-            deed = poll();
+            action = poll();
         }
-        deeds.addFirst(deed);
+        actions.addFirst(action);
         return next(type);
     }
 
@@ -153,47 +153,47 @@ final class SnapshotNodes implements AutoCloseable {
         clockNanos.addAndGet(by.toNanos());
     }
 
-    /** What a storage did next, if that is soon. */
+    /** Returns the next action, if one occurs soon. */
     @Nullable
-    Deed poll() {
+    Action poll() {
         return poll(20);
     }
 
-    private @Nullable Deed poll(long millis) {
+    private @Nullable Action poll(long millis) {
         try {
-            return deeds.poll(millis, TimeUnit.MILLISECONDS);
+            return actions.poll(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
     }
 
-    /** What a storage did next, which must be of this type. */
+    /** Returns the next action, which must have this type. */
     <T> T next(Class<T> type) {
-        Deed deed = await(type);
-        Object what = deed instanceof Told told ? told.notice() : deed;
+        Action action = await(type);
+        Object what = action instanceof Notified notified ? notified.notice() : action;
         if (!type.isInstance(what)) {
             throw new AssertionError("expected " + type.getSimpleName() + ", not " + what);
         }
         return type.cast(what);
     }
 
-    private Deed await(Class<?> type) {
-        Deed deed = poll(60_000);
-        assertNotNull(deed, () -> "nothing came, though a " + type.getSimpleName() + " was expected");
-        return deed;
+    private Action await(Class<?> type) {
+        Action action = poll(60_000);
+        assertNotNull(action, () -> "nothing came, though a " + type.getSimpleName() + " was expected");
+        return action;
     }
 
-    /** Delivers whatever is sent until a storage tells its owner something. */
+    /** Delivers all messages until a storage notifies its owner. */
     <T extends SnapshotNotice> T run(Class<T> until) {
         while (true) {
-            Deed deed = await(until);
-            if (deed instanceof Sent sent) {
+            Action action = await(until);
+            if (action instanceof Sent sent) {
                 deliver(sent);
-            } else if (deed instanceof Told told) {
-                if (!until.isInstance(told.notice())) {
-                    throw new AssertionError("expected " + until.getSimpleName() + ", not " + told);
+            } else if (action instanceof Notified notified) {
+                if (!until.isInstance(notified.notice())) {
+                    throw new AssertionError("expected " + until.getSimpleName() + ", not " + notified);
                 }
-                return until.cast(told.notice());
+                return until.cast(notified.notice());
             }
         }
     }

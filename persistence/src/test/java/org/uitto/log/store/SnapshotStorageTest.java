@@ -31,7 +31,7 @@ import org.uitto.log.store.SnapshotStorage.Discard;
 import org.uitto.log.store.SnapshotStorage.Load;
 import org.uitto.log.store.SnapshotStorage.Save;
 
-/** One node's snapshots, on a snapshot store that does as it is told. */
+/** Tests the snapshots of one node on a scripted snapshot store. */
 class SnapshotStorageTest {
     private static final byte[] STATE = bytes(1, 33);
     private static final byte[] NEXT = bytes(2, 25);
@@ -56,7 +56,7 @@ class SnapshotStorageTest {
     }
 
     private void assertLoads(StoredSnapshot snapshot, byte[] bytes) {
-        nodes.end("a");
+        nodes.stop("a");
         nodes.start("a");
         nodes.tell("a", new Load(snapshot));
         Loaded loaded = nodes.next(Loaded.class);
@@ -76,7 +76,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void theOneInUseIsNeverWrittenOver() {
+    void currentSnapshotIsNeverOverwritten() {
         StoredSnapshot kept = nodes.keep("a", 1, STATE);
         for (long index = 2; index <= 6; index++) {
             byte[] state = bytes(index, (int) (50 - 7 * index));
@@ -99,14 +99,14 @@ class SnapshotStorageTest {
         save(2, NEXT);
         assertEquals(at(2), nodes.next(NotSaved.class).position());
         script.hold(Kind.LOAD); // No longer saves.
-        nodes.end("a");
+        nodes.stop("a");
         nodes.start("a");
         script.recover();
 
         save(3, STATE);
         StoredSnapshot third = nodes.next(Saved.class).snapshot();
         save(4, NEXT);
-        assertEquals(at(4), nodes.next(NotSaved.class).position(), "the log has yet to say that the third counts");
+        assertEquals(at(4), nodes.next(NotSaved.class).position(), "the log has not recorded the third yet");
         nodes.tell("a", new SnapshotStorage.Use(third));
         StoredSnapshot fifth = nodes.keep("a", 5, NEXT);
 
@@ -115,7 +115,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void whatIsDiscardedMakesRoomAndLeavesTheOneInUse() {
+    void discardFreesTheSlotAndKeepsTheCurrentSnapshot() {
         StoredSnapshot kept = nodes.keep("a", 1, STATE);
         save(2, NEXT);
         StoredSnapshot discarded = nodes.next(Saved.class).snapshot();
@@ -132,7 +132,7 @@ class SnapshotStorageTest {
     @EnumSource(
             value = Kind.class,
             names = {"SAVE", "CLEAR"})
-    void aStoreThatFailsLeavesTheOneInUseAndIsTriedAgainWhenAsked(Kind failing) {
+    void failedSaveKeepsTheCurrentSnapshotAndCanBeRetried(Kind failing) {
         StoredSnapshot kept = nodes.keep("a", 1, STATE);
         script.fail(failing);
 
@@ -145,8 +145,8 @@ class SnapshotStorageTest {
     }
 
     @Test
-    @DisplayName("D8 nothing is told to be saved before the store has every part")
-    void nothingIsToldToBeSavedBeforeTheStoreHasEveryPart() {
+    @DisplayName("D8 a snapshot is reported as saved only when the store has every part")
+    void reportsSavedOnlyAfterEveryPartIsStored() {
         script.hold(Kind.SAVE);
         save(1, STATE);
         for (int part = 1; part <= 4; part++) {
@@ -183,7 +183,7 @@ class SnapshotStorageTest {
     @EnumSource(
             value = Kind.class,
             names = {"SAVE", "CLEAR"})
-    void aStoreThatDoesNotAnswerLeavesTheOneInUseAndMayDoItLater(Kind silent) {
+    void timedOutSaveKeepsTheCurrentSnapshot(Kind silent) {
         StoredSnapshot kept = nodes.keep("a", 1, STATE);
         script.hold(silent);
 
@@ -196,15 +196,15 @@ class SnapshotStorageTest {
     }
 
     @Test
-    @DisplayName("D13 a node that ends in the middle of a save has the one in use")
-    void aNodeThatEndsInTheMiddleOfASaveHasTheOneInUse() {
+    @DisplayName("D13 a node that stops during a save keeps its current snapshot")
+    void crashDuringASaveKeepsTheCurrentSnapshot() {
         StoredSnapshot kept = nodes.keep("a", 1, NEXT);
         script.hold(Kind.SAVE);
         save(2, STATE);
         script.awaitHeld();
         script.doHeld();
         script.awaitHeld();
-        nodes.end("a");
+        nodes.stop("a");
         script.recover();
 
         nodes.start("a");
@@ -250,7 +250,7 @@ class SnapshotStorageTest {
     @DisplayName("D14 a store that does not answer makes a snapshot unreadable")
     void aStoreThatDoesNotAnswerMakesASnapshotUnreadable() {
         StoredSnapshot kept = nodes.keep("a", 1, STATE);
-        nodes.end("a");
+        nodes.stop("a");
         nodes.start("a");
         script.hold(Kind.LOAD);
         nodes.tell("a", new Load(kept));

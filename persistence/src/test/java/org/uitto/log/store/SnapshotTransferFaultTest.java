@@ -13,33 +13,33 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.ScriptedSnapshotStore.Kind;
-import org.uitto.log.store.SnapshotNodes.Deed;
+import org.uitto.log.store.SnapshotNodes.Action;
+import org.uitto.log.store.SnapshotNodes.Notified;
 import org.uitto.log.store.SnapshotNodes.Sent;
-import org.uitto.log.store.SnapshotNodes.Told;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
-/** Transfers that a restart, a failing disk or damage ends half-way. */
+/** Tests transfers that are interrupted by a restart, a disk failure or corruption. */
 class SnapshotTransferFaultTest extends SnapshotTransferScenario {
     private static final int CHUNKS_A_PART = PART_BYTES / CHUNK_BYTES + 1;
 
-    /** Offers the snapshot until it is fetched from its beginning: what was under way has to end before. */
-    private void assertFetchedAnew(String source) {
-        Deed deed = nodes.poll();
-        while (deed == null) {
+    /** Repeats the offer until a fetch starts at offset 0; the transfer in progress must end first. */
+    private void assertFetchRestarts(String source) {
+        Action action = nodes.poll();
+        while (action == null) {
             fetch(source);
-            deed = nodes.poll();
+            action = nodes.poll();
         }
-        assertEquals(new Sent(node(source), new FetchChunk(node("c"), INFO, 0)), deed);
+        assertEquals(new Sent(node(source), new FetchChunk(node("c"), INFO, 0)), action);
         script.recover();
-        nodes.deliver((Sent) deed);
+        nodes.deliver((Sent) action);
         assertFetched(nodes.run(Fetched.class));
     }
 
     @Test
-    @DisplayName("D13 a node that ends in the middle of a transfer has the one in use, and begins the transfer anew")
-    void aNodeThatEndsInTheMiddleOfATransferHasTheOneInUse() {
+    @DisplayName("D13 a node that stops during a transfer keeps its current snapshot, and restarts the transfer")
+    void crashDuringATransferKeepsTheCurrentSnapshot() {
         byte[] older = bytes(3, 25);
         StoredSnapshot kept = nodes.keep("c", 3, older);
         nodes.keep("a", 7, STATE);
@@ -59,53 +59,54 @@ class SnapshotTransferFaultTest extends SnapshotTransferScenario {
     }
 
     @Test
-    @DisplayName("D13 a store that fails in the middle of a transfer leaves the one in use, and it is fetched anew")
-    void aStoreThatFailsInTheMiddleOfATransferLeavesTheOneInUse() {
+    @DisplayName("D13 a store failure during a transfer keeps the current snapshot, and the transfer restarts")
+    void storeFailureDuringATransferKeepsTheCurrentSnapshot() {
         byte[] older = bytes(3, 25);
         StoredSnapshot kept = nodes.keep("c", 3, older);
         nodes.keep("a", 7, STATE);
         fetch("a");
         nodes.takeChunks("a", CHUNKS_A_PART);
-        Sent question = nodes.next(Sent.class); // So the first part is stored.
+        Sent request = nodes.next(Sent.class); // So the first part is stored.
         script.fail(Kind.SAVE);
-        nodes.deliver(question);
+        nodes.deliver(request);
         nodes.deliver(nodes.next(Sent.class));
         nodes.takeChunks("a", CHUNKS_A_PART - 1);
 
-        assertFetchedAnew("a");
+        assertFetchRestarts("a");
         assertLoads(kept, older);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    @DisplayName("H5 a part that is damaged where it comes from is never handed on; another node has it whole")
-    void aPartThatIsDamagedWhereItComesFromIsNeverHandedOn(long part) {
+    @DisplayName("H5 a part that is corrupt at the source is never delivered; another node has an intact copy")
+    void partCorruptAtTheSourceIsNeverDelivered(long part) {
         StoredSnapshot damaged = nodes.keep("a", 7, STATE);
         nodes.keep("b", 7, STATE);
         script.parts(SnapshotNodes.slotId("a", damaged.slot()))
                 .computeIfPresent(part, (number, bytes) -> new byte[bytes.length]);
         fetch("a");
 
-        // It is all sent, as nobody sees before the end what is wrong with it.
-        Deed deed = nodes.poll();
+        // All chunks are sent, because the corruption is detected only at the end.
+        Action action = nodes.poll();
         int offset = 0;
-        while (offset < STATE.length || deed != null) {
-            if (deed instanceof Sent sent) {
+        while (offset < STATE.length || action != null) {
+            if (action instanceof Sent sent) {
                 nodes.deliver(sent);
                 offset = sent.message() instanceof Chunk chunk
                         ? Math.toIntExact(chunk.offset()) + chunk.bytes().length()
                         : offset;
             }
-            assertFalse(deed instanceof Told, "the bytes are not those of the snapshot");
-            deed = nodes.poll();
+            assertFalse(action instanceof Notified, "the bytes are not those of the snapshot");
+            action = nodes.poll();
         }
-        assertFetchedAnew("b");
+        assertFetchRestarts("b");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @DisplayName("H5 a part that is lost or shorter where it comes from ends the transfer; another node has it whole")
-    void aPartThatIsLostWhereItComesFromEndsTheTransfer(boolean isLost) {
+    @DisplayName(
+            "H5 a part that is missing or truncated at the source ends the transfer; another node has an intact copy")
+    void partMissingAtTheSourceEndsTheTransfer(boolean isLost) {
         StoredSnapshot damaged = nodes.keep("a", 7, STATE);
         nodes.keep("b", 7, STATE);
         var parts = script.parts(SnapshotNodes.slotId("a", damaged.slot()));

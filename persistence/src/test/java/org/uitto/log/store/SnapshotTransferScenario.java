@@ -17,7 +17,7 @@ import org.uitto.log.store.SnapshotNotice.Loaded;
 import org.uitto.log.store.SnapshotStorage.Fetch;
 import org.uitto.log.store.SnapshotStorage.Load;
 
-/** Three nodes, of which c is to get a snapshot that a or b has. Their network, timers and stores are in the test's hand. */
+/** Three nodes, of which c fetches a snapshot from a or b. The test controls their network, timers and stores. */
 abstract class SnapshotTransferScenario {
     static final byte[] STATE = bytes(1, 33);
     static final SnapshotInfo INFO = info(7, STATE);
@@ -49,7 +49,7 @@ abstract class SnapshotTransferScenario {
     }
 
     void assertLoads(StoredSnapshot snapshot, byte[] bytes) {
-        nodes.end("c");
+        nodes.stop("c");
         nodes.start("c");
         nodes.tell("c", new Load(snapshot));
         assertArrayEquals(bytes, SnapshotNodes.all(nodes.next(Loaded.class).bytes()));

@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.ScriptedSnapshotStore.Kind;
-import org.uitto.log.store.SnapshotNodes.Deed;
+import org.uitto.log.store.SnapshotNodes.Action;
+import org.uitto.log.store.SnapshotNodes.Notified;
 import org.uitto.log.store.SnapshotNodes.Sent;
-import org.uitto.log.store.SnapshotNodes.Told;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
@@ -37,9 +37,9 @@ import org.uitto.log.store.SnapshotStorage.Use;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
-/** Snapshots on their way from one node to another, over a network that loses, repeats and mixes up (scenario D11). */
+/** Tests snapshot transfer over a network that drops, duplicates and reorders messages (scenario D11). */
 class SnapshotTransferTest extends SnapshotTransferScenario {
-    private FetchChunk question(String to) {
+    private FetchChunk nextRequest(String to) {
         Sent sent = nodes.next(Sent.class);
         assertEquals(node(to), sent.to());
         return (FetchChunk) sent.message();
@@ -51,7 +51,7 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, CHUNK_BYTES, PART_BYTES - 1, PART_BYTES, PART_BYTES + 1, 3 * PART_BYTES, 95})
-    void arrivesWholeWhateverItsLength(int length) {
+    void transfersASnapshotOfAnyLength(int length) {
         byte[] state = bytes(length, length);
         nodes.keep("a", 3, state);
 
@@ -63,8 +63,8 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    @DisplayName("D11 arrives whole, or not yet, however the network treats it")
-    void arrivesWholeHoweverTheNetworkTreatsIt(long seed) {
+    @DisplayName("D11 a snapshot arrives intact despite lost, duplicated and reordered messages")
+    void transfersASnapshotOverAnUnreliableNetwork(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         byte[] other = bytes(seed, 41);
         nodes.keep("a", 7, STATE);
@@ -73,11 +73,11 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
         List<Sent> seen = new ArrayList<>();
         fetch("a");
         for (int step = 0; step < 5000; step++) {
-            Deed deed = nodes.poll();
-            if (deed instanceof Told told) {
+            Action action = nodes.poll();
+            if (action instanceof Notified told) {
                 assertFetched((Fetched) told.notice());
                 return;
-            } else if (deed instanceof Sent sent) {
+            } else if (action instanceof Sent sent) {
                 seen.add(sent);
                 if (random.nextInt(4) > 0) {
                     nodes.deliver(sent);
@@ -99,15 +99,15 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     }
 
     @Test
-    void asksAgainForWhatWasLostAndForNothingElse() {
+    void retriesOnlyTheLostChunk() {
         fetch("a");
-        assertEquals(new FetchChunk(node("c"), INFO, 0), question("a"));
+        assertEquals(new FetchChunk(node("c"), INFO, 0), nextRequest("a"));
         nodes.timePasses();
-        assertEquals(0, question("a").offset());
+        assertEquals(0, nextRequest("a").offset());
         nodes.tell("c", chunk("a", INFO, STATE, 0));
-        assertEquals(CHUNK_BYTES, question("a").offset());
+        assertEquals(CHUNK_BYTES, nextRequest("a").offset());
         nodes.timePasses();
-        assertEquals(CHUNK_BYTES, question("a").offset());
+        assertEquals(CHUNK_BYTES, nextRequest("a").offset());
     }
 
     @Test
@@ -116,23 +116,23 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
         SnapshotInfo sameButOtherBytes =
                 new SnapshotInfo(INFO.position(), INFO.configuration(), INFO.lengthBytes(), INFO.checksum() ^ 1);
         fetch("a");
-        question("a");
+        nextRequest("a");
         nodes.tell("c", chunk("a", INFO, STATE, CHUNK_BYTES));
         nodes.tell("c", chunk("a", sameButOtherBytes, bytes(2, 33), 0));
         nodes.tell("c", chunk("a", INFO, STATE, 0));
-        assertEquals(CHUNK_BYTES, question("a").offset());
+        assertEquals(CHUNK_BYTES, nextRequest("a").offset());
         nodes.tell("c", chunk("a", INFO, STATE, 0));
         nodes.tell("c", chunk("a", INFO, STATE, CHUNK_BYTES));
-        assertEquals(2 * CHUNK_BYTES, question("a").offset(), "the repeated one was not taken for the next");
+        assertEquals(2 * CHUNK_BYTES, nextRequest("a").offset(), "the repeated one was not taken for the next");
     }
 
     @Test
-    void goesOnInTheMiddleWithAnotherNodeThatHasTheSame() {
+    void resumesFromAnotherNodeWithTheSameSnapshot() {
         nodes.keep("b", 7, STATE);
         fetch("a");
-        question("a");
+        nextRequest("a");
         nodes.tell("c", chunk("a", INFO, STATE, 0));
-        question("a");
+        nextRequest("a");
 
         fetch("b");
         nodes.tell("c", new Chunk(node("a"), INFO, CHUNK_BYTES, ByteString.emptyByteString()));
@@ -159,47 +159,47 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     }
 
     @Test
-    void leavesASourceThatIsSilentForAnotherSnapshotOfTheSameNode() {
+    void switchesToANewerSnapshotAfterATimeout() {
         SnapshotInfo newer = info(9, STATE);
         fetch("a");
-        question("a");
+        nextRequest("a");
 
         nodes.tell("c", new Fetch(newer, node("a")));
         nodes.timePasses();
-        assertEquals(INFO, question("a").info(), "it may just be slow");
+        assertEquals(INFO, nextRequest("a").info(), "it may just be slow");
         nodes.clockMoves(Duration.ofSeconds(4));
         nodes.tell("c", new Fetch(newer, node("a")));
 
-        assertEquals(newer, question("a").info());
+        assertEquals(newer, nextRequest("a").info());
     }
 
     @Test
-    @DisplayName("D11 what is not as its checksum says is never handed on, and can be fetched again")
-    void whatIsNotAsItsChecksumSaysIsNeverHandedOn() {
+    @DisplayName("D11 a snapshot with a wrong checksum is never delivered, and can be fetched again")
+    void rejectsASnapshotWithAWrongChecksum() {
         byte[] wrong = STATE.clone();
         wrong[20] ^= 1;
         nodes.keep("a", 7, STATE);
         fetch("b");
         for (int offset = 0; offset < STATE.length; offset += CHUNK_BYTES) {
-            assertEquals(offset, question("b").offset());
+            assertEquals(offset, nextRequest("b").offset());
             int length = Math.min(CHUNK_BYTES, STATE.length - offset);
             nodes.tell("c", new Chunk(node("b"), INFO, offset, ByteString.fromArray(wrong, offset, length)));
         }
 
-        // The last part is on its way to the disk meanwhile: only then can another fetch begin.
-        Deed deed = null;
-        while (deed == null) {
+        // Another fetch can start only after the last part has been written.
+        Action action = null;
+        while (action == null) {
             fetch("a");
-            deed = nodes.poll();
+            action = nodes.poll();
         }
-        assertEquals(new Sent(node("a"), new FetchChunk(node("c"), INFO, 0)), deed);
-        nodes.deliver((Sent) deed);
+        assertEquals(new Sent(node("a"), new FetchChunk(node("c"), INFO, 0)), action);
+        nodes.deliver((Sent) action);
         assertFetched(nodes.run(Fetched.class));
     }
 
     @Test
     @DisplayName("D5 while a snapshot is fetched none is saved, and while one is saved none is fetched")
-    void nothingIsSavedWhileASnapshotIsFetchedNorTheOtherWayRound() {
+    void savingAndFetchingAreMutuallyExclusive() {
         byte[] own = bytes(9, 25);
         Save save = new Save(SnapshotNodes.at(9), SnapshotNodes.GROUP, ByteString.fromArray(own));
         nodes.keep("a", 7, STATE);
@@ -246,7 +246,7 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     }
 
     @Test
-    void ofTwoOneAfterTheOtherEachIsThereWhenItIsInUse() {
+    void consecutiveSnapshotsUseDifferentSlots() {
         byte[] newer = bytes(9, 47);
         nodes.keep("a", 7, STATE);
         fetch("a");
@@ -262,7 +262,7 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     }
 
     @Test
-    void anotherIsFetchedOnlyOnceTheLogHasUseForTheFirstOrNone() {
+    void nextFetchWaitsUntilTheFirstIsUsedOrDiscarded() {
         nodes.keep("a", 7, STATE);
         nodes.keep("b", 9, STATE);
         fetch("a");
@@ -281,7 +281,7 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     @Test
     void aChunkThatIsTooLongFillsTheSnapshotAndNoMore() {
         fetch("a");
-        question("a");
+        nextRequest("a");
 
         nodes.tell("c", new Chunk(node("a"), INFO, 0, ByteString.fromArray(Arrays.copyOf(STATE, 99))));
 
@@ -290,7 +290,7 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 33, Integer.MAX_VALUE, Integer.MIN_VALUE})
-    void hasNothingOutsideOfASnapshot(int offset) {
+    void returnsAnEmptyChunkForAnInvalidOffset(int offset) {
         nodes.keep("a", 7, STATE);
 
         nodes.tell("a", new FetchChunk(node("c"), INFO, offset));

@@ -34,28 +34,28 @@ class ElectionTimeoutTest {
                 }
             });
 
-    /** The alarm goes off so much later than it was set to. */
-    private boolean isOverWhenLateBy(long lateNanos) {
+    /** Fires the timer {@code lateNanos} late, and returns whether the timeout has expired. */
+    private boolean expiresWhenLateBy(long lateNanos) {
         now = alarmAt + lateNanos;
         alarmAt = NEVER;
         return timeout.hasExpired();
     }
 
-    private long nanosUntilItIsOver() {
+    private long nanosUntilExpiry() {
         long from = now;
-        while (!isOverWhenLateBy(0)) {
-            assertTrue(alarmAt < NEVER, "nothing would look at it again");
+        while (!expiresWhenLateBy(0)) {
+            assertTrue(alarmAt < NEVER, "the timer was not rescheduled");
         }
         return now - from;
     }
 
     @Test
-    void isDrawnBetweenTheShortestAndTheLongest() {
+    void isRandomBetweenMinimumAndMaximum() {
         long shortest = MAX;
         long longest = MIN;
         for (int i = 0; i < 1000; i++) {
             timeout.restart();
-            long nanos = nanosUntilItIsOver();
+            long nanos = nanosUntilExpiry();
             shortest = Math.min(shortest, nanos);
             longest = Math.max(longest, nanos);
         }
@@ -64,48 +64,48 @@ class ElectionTimeoutTest {
     }
 
     @Test
-    void aSignOfLifePutsItOff() {
+    void restartPostponesExpiry() {
         timeout.restart();
         now = alarmAt - 1;
         timeout.restart();
         long heardAt = now;
-        assertFalse(isOverWhenLateBy(0));
-        nanosUntilItIsOver();
+        assertFalse(expiresWhenLateBy(0));
+        nanosUntilExpiry();
         assertTrue(now - heardAt >= MIN);
     }
 
     @Test
-    void aNodeThatIsLateItselfListensOnceMoreBeforeItStands() {
+    void pausedNodeWaitsOnceMoreBeforeCampaigning() {
         timeout.restart();
         long late = MIN / 4;
-        assertFalse(isOverWhenLateBy(late));
+        assertFalse(expiresWhenLateBy(late));
         assertEquals(3 * late, alarmAt - now);
-        assertTrue(isOverWhenLateBy(late), "once");
+        assertTrue(expiresWhenLateBy(late), "once");
 
         timeout.restart();
-        assertFalse(isOverWhenLateBy(100 * MAX), "of a process that was stopped for a while");
+        assertFalse(expiresWhenLateBy(100 * MAX), "of a process that was stopped for a while");
         assertEquals(MIN, alarmAt - now);
         timeout.restart();
-        nanosUntilItIsOver();
+        nanosUntilExpiry();
 
         timeout.restart();
-        assertTrue(isOverWhenLateBy(MIN / 20), "as late as timers are");
+        assertTrue(expiresWhenLateBy(MIN / 20), "ordinary timer jitter");
     }
 
     @Test
-    void isLongerAfterElectionsInVain() {
+    void backsOffAfterFailedElections() {
         timeout.onElectionFailed();
         timeout.restart();
-        assertTrue(nanosUntilItIsOver() <= MAX);
+        assertTrue(nanosUntilExpiry() <= MAX);
         for (int i = 0; i < 10; i++) {
             timeout.onElectionFailed();
         }
         timeout.restart();
-        long nanos = nanosUntilItIsOver();
+        long nanos = nanosUntilExpiry();
         assertTrue(8 * MIN <= nanos && nanos <= 8 * MAX);
         timeout.onLeaderKnown();
         timeout.restart();
-        assertTrue(nanosUntilItIsOver() <= MAX);
+        assertTrue(nanosUntilExpiry() <= MAX);
     }
 
     @Test
@@ -113,16 +113,16 @@ class ElectionTimeoutTest {
         timeout.restart();
         now = alarmAt;
         timeout.postpone();
-        assertEquals(MIN / 3, nanosUntilItIsOver());
+        assertEquals(MIN / 3, nanosUntilExpiry());
 
         timeout.restart();
         timeout.hasten();
-        assertTrue(nanosUntilItIsOver() <= MIN / 5);
+        assertTrue(nanosUntilExpiry() <= MIN / 5);
 
         timeout.restart();
         timeout.stop();
         assertEquals(NEVER, alarmAt);
         timeout.restart();
-        assertTrue(nanosUntilItIsOver() >= MIN);
+        assertTrue(nanosUntilExpiry() >= MIN);
     }
 }

@@ -1,11 +1,11 @@
 package org.uitto.role.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.uitto.role.internal.NodeBench.A;
-import static org.uitto.role.internal.NodeBench.B;
-import static org.uitto.role.internal.NodeBench.C;
-import static org.uitto.role.internal.NodeBench.GROUP;
-import static org.uitto.role.internal.NodeBench.storageOf;
+import static org.uitto.role.internal.NodeFixture.A;
+import static org.uitto.role.internal.NodeFixture.B;
+import static org.uitto.role.internal.NodeFixture.C;
+import static org.uitto.role.internal.NodeFixture.GROUP;
+import static org.uitto.role.internal.NodeFixture.storageOf;
 
 import java.util.List;
 import java.util.Optional;
@@ -33,12 +33,12 @@ class FencingTest {
 
     /** Returns the identity with which a node that has {@code record} replies to b, the leader of another group. */
     private static SenderInfo replyToB(StorageRecord record) {
-        try (NodeBench bench = new NodeBench(A, B, C)) {
+        try (NodeFixture bench = new NodeFixture(A, B, C)) {
             bench.journal.stored(
                     LogStore.persistenceId(GROUP, A, 1), List.of(new LogMutations(List.of(new StorageSaved(record)))));
-            bench.start().recovered().hear(heartbeat(B, 1), THEIRS);
+            bench.start().recovered().receive(heartbeat(B, 1), THEIRS);
             bench.status();
-            return bench.toldTo.getOrDefault(B, SenderInfo.SILENT);
+            return bench.lastSenderInfo.getOrDefault(B, SenderInfo.SILENT);
         }
     }
 
@@ -56,9 +56,9 @@ class FencingTest {
 
     @Test
     void anEmptyNodeFollowsTheLeadersOfOneGroupOnly() {
-        try (NodeBench bench = new NodeBench(A, B, C).start().recovered()) {
-            bench.hear(heartbeat(B, 2), OURS);
-            bench.hear(heartbeat(C, 1_000_000), THEIRS);
+        try (NodeFixture bench = new NodeFixture(A, B, C).start().recovered()) {
+            bench.receive(heartbeat(B, 2), OURS);
+            bench.receive(heartbeat(C, 1_000_000), THEIRS);
 
             GroupStatus status = bench.status();
             assertEquals(2, status.term());

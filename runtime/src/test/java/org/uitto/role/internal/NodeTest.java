@@ -3,11 +3,11 @@ package org.uitto.role.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.role.internal.NodeBench.A;
-import static org.uitto.role.internal.NodeBench.B;
-import static org.uitto.role.internal.NodeBench.C;
-import static org.uitto.role.internal.NodeBench.ELECTION_TIMEOUT;
-import static org.uitto.role.internal.NodeBench.PATIENCE;
+import static org.uitto.role.internal.NodeFixture.A;
+import static org.uitto.role.internal.NodeFixture.B;
+import static org.uitto.role.internal.NodeFixture.C;
+import static org.uitto.role.internal.NodeFixture.ELECTION_TIMEOUT;
+import static org.uitto.role.internal.NodeFixture.TIMEOUT;
 
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
-import org.uitto.role.internal.NodeBench.Sent;
+import org.uitto.role.internal.NodeFixture.Sent;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.Propose;
@@ -46,7 +46,10 @@ import org.uitto.role.internal.RaftNotice.ParticipationEnded;
 import org.uitto.role.internal.RaftNotice.ReadsReady;
 import org.uitto.role.internal.ScriptedJournal.Treatment;
 
-/** What the behaviors add to the rules: the disk comes first, the past is over, and what fails stays out. */
+/**
+ * Tests what the role behaviors add to the rules: persisting before sending, dropping stale messages, and halting on
+ * failure.
+ */
 class NodeTest {
     private static final RequestVote CANDIDATE_B = new RequestVote(1, B, LogPosition.ZERO, false);
 
@@ -59,320 +62,320 @@ class NodeTest {
     }
 
     /** Node a of three, elected in term 1 by b; its no-op is sent and durable. */
-    private static NodeBench leading() {
+    private static NodeFixture leading() {
         return leading(Duration.ZERO);
     }
 
-    static NodeBench leading(Duration quiesceAfter) {
-        NodeBench bench = new NodeBench(A, B, C)
+    static NodeFixture leading(Duration quiesceAfter) {
+        NodeFixture fixture = new NodeFixture(A, B, C)
                 .quiescingAfter(quiesceAfter)
-                .presuming()
+                .withStored()
                 .start()
                 .recovered();
-        bench.electionTimeout();
-        bench.sent(RequestPreVote.class);
-        bench.sent(RequestPreVote.class);
-        bench.hear(1, new RequestPreVoteReply(0, B, 0, true));
-        bench.sent(RequestVote.class);
-        bench.sent(RequestVote.class);
-        bench.hear(1, new RequestVoteReply(1, B, true));
-        bench.sent(AppendEntries.class);
-        bench.sent(AppendEntries.class);
-        bench.stateMachine.expectMessageClass(LeaderChanged.class, PATIENCE);
-        bench.stateMachine.expectMessageClass(LeadershipGained.class, PATIENCE);
-        return bench;
+        fixture.electionTimeout();
+        fixture.sent(RequestPreVote.class);
+        fixture.sent(RequestPreVote.class);
+        fixture.receive(1, new RequestPreVoteReply(0, B, 0, true));
+        fixture.sent(RequestVote.class);
+        fixture.sent(RequestVote.class);
+        fixture.receive(1, new RequestVoteReply(1, B, true));
+        fixture.sent(AppendEntries.class);
+        fixture.sent(AppendEntries.class);
+        fixture.stateMachine.expectMessageClass(LeaderChanged.class, TIMEOUT);
+        fixture.stateMachine.expectMessageClass(LeadershipGained.class, TIMEOUT);
+        return fixture;
     }
 
     @Test
-    void whatACrashedLeaderHasSentBeforeIsNoSignOfLife() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.hear(1, append(1, LogPosition.ZERO, entry(1, 1)));
-            bench.sent(AppendEntriesReply.class);
+    void ignoresLateMessagesOfACrashedLeader() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.receive(1, append(1, LogPosition.ZERO, entry(1, 1)));
+            fixture.sent(AppendEntriesReply.class);
 
-            bench.node().tell(new PeerCrashed(B));
-            bench.hear(1, append(1, new LogPosition(1, 1), entry(1, 2)));
+            fixture.node().tell(new PeerCrashed(B));
+            fixture.receive(1, append(1, new LogPosition(1, 1), entry(1, 2)));
 
-            assertEquals(Optional.empty(), bench.status().leader());
-            bench.pass(ELECTION_TIMEOUT.dividedBy(5));
-            bench.sent(RequestPreVote.class);
-            bench.sent(RequestPreVote.class);
-            bench.pass(ELECTION_TIMEOUT.minusSeconds(3));
-            assertEquals(Role.PRE_CANDIDATE, bench.status().role());
-            bench.pass(Duration.ofSeconds(1));
-            bench.hear(1, new Heartbeat(1, B, 0, 1, true));
-            assertEquals(Optional.of(B), bench.status().leader(), "it goes on: the news was wrong");
+            assertEquals(Optional.empty(), fixture.status().leader());
+            fixture.pass(ELECTION_TIMEOUT.dividedBy(5));
+            fixture.sent(RequestPreVote.class);
+            fixture.sent(RequestPreVote.class);
+            fixture.pass(ELECTION_TIMEOUT.minusSeconds(3));
+            assertEquals(Role.PRE_CANDIDATE, fixture.status().role());
+            fixture.pass(Duration.ofSeconds(1));
+            fixture.receive(1, new Heartbeat(1, B, 0, 1, true));
+            assertEquals(Optional.of(B), fixture.status().leader(), "the crash notice was wrong");
         }
     }
 
     @Test
-    @DisplayName("A1 A3 a vote never leaves before it is durable, and leaves when it is")
-    void aVoteNeverLeavesBeforeItIsDurable() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.journal.treatWritesWith(Treatment.HOLD);
-            bench.hear(1, CANDIDATE_B);
-            bench.awaitHeldWrites(1);
-            bench.hear(1, CANDIDATE_B);
-            bench.assertSilence();
+    @DisplayName("A1 A3 a vote is sent when it is durable, and never before")
+    void neverSendsAVoteBeforeItIsDurable() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.journal.treatWritesWith(Treatment.HOLD);
+            fixture.receive(1, CANDIDATE_B);
+            fixture.awaitHeldWrites(1);
+            fixture.receive(1, CANDIDATE_B);
+            fixture.assertNothingSent();
 
-            bench.journal.release();
+            fixture.journal.release();
 
-            assertEquals(new Sent(B, 1, new RequestVoteReply(1, A, true)), bench.sent());
-            assertEquals(new Sent(B, 1, new RequestVoteReply(1, A, true)), bench.sent());
+            assertEquals(new Sent(B, 1, new RequestVoteReply(1, A, true)), fixture.sent());
+            assertEquals(new Sent(B, 1, new RequestVoteReply(1, A, true)), fixture.sent());
         }
     }
 
     @Test
     @DisplayName("A1 a candidate asks for votes only once its own is durable")
     void aCandidateAsksOnlyOnceItsOwnVoteIsDurable() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.electionTimeout();
-            bench.sent(RequestPreVote.class);
-            bench.sent(RequestPreVote.class);
-            bench.journal.treatWritesWith(Treatment.HOLD);
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.electionTimeout();
+            fixture.sent(RequestPreVote.class);
+            fixture.sent(RequestPreVote.class);
+            fixture.journal.treatWritesWith(Treatment.HOLD);
 
-            bench.hear(1, new RequestPreVoteReply(0, B, 0, true));
-            bench.awaitHeldWrites(1);
-            bench.assertSilence();
-            assertEquals(Role.CANDIDATE, bench.status().role());
-            bench.journal.release();
+            fixture.receive(1, new RequestPreVoteReply(0, B, 0, true));
+            fixture.awaitHeldWrites(1);
+            fixture.assertNothingSent();
+            assertEquals(Role.CANDIDATE, fixture.status().role());
+            fixture.journal.release();
 
-            assertEquals(1, bench.sent(RequestVote.class).term());
+            assertEquals(1, fixture.sent(RequestVote.class).term());
         }
     }
 
     @Test
-    void whatTellsOfATermWaitsForThatTermOnly() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.journal.treatWritesWith(Treatment.HOLD);
-            bench.hear(1, append(3, LogPosition.ZERO, entry(3, 1)));
-            bench.hear(1, new Heartbeat(3, B, 0, 1, true));
-            bench.awaitHeldWrites(1);
-            bench.assertSilence();
-            bench.journal.release();
+    void heartbeatReplyWaitsOnlyForTheTermToBeDurable() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.journal.treatWritesWith(Treatment.HOLD);
+            fixture.receive(1, append(3, LogPosition.ZERO, entry(3, 1)));
+            fixture.receive(1, new Heartbeat(3, B, 0, 1, true));
+            fixture.awaitHeldWrites(1);
+            fixture.assertNothingSent();
+            fixture.journal.release();
             // The reply to the heartbeat waited for the term, the acknowledgement for the entry in the same write.
-            bench.sent();
-            bench.sent();
+            fixture.sent();
+            fixture.sent();
 
-            bench.journal.treatWritesWith(Treatment.HOLD);
-            bench.hear(1, append(3, new LogPosition(3, 1), entry(3, 2)));
-            bench.awaitHeldWrites(1);
-            bench.hear(1, new Heartbeat(3, B, 0, 2, true));
+            fixture.journal.treatWritesWith(Treatment.HOLD);
+            fixture.receive(1, append(3, new LogPosition(3, 1), entry(3, 2)));
+            fixture.awaitHeldWrites(1);
+            fixture.receive(1, new Heartbeat(3, B, 0, 2, true));
 
-            assertEquals(new HeartbeatReply(3, A, 2, true), bench.sent().message());
-            bench.assertSilence();
-            bench.journal.release();
+            assertEquals(new HeartbeatReply(3, A, 2, true), fixture.sent().message());
+            fixture.assertNothingSent();
+            fixture.journal.release();
             assertEquals(
-                    new AppendEntriesReply(3, A, new Matched(2)), bench.sent().message());
+                    new AppendEntriesReply(3, A, new Matched(2)), fixture.sent().message());
         }
     }
 
     @Test
-    @DisplayName("C4 acknowledgements that wait for one write leave as one")
-    void acknowledgementsThatWaitTogetherLeaveAsOne() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.hear(1, append(3, LogPosition.ZERO, entry(3, 1)));
+    @DisplayName("C4 acknowledgements that wait for the same write are merged")
+    void mergesAcknowledgementsOfOneWrite() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.receive(1, append(3, LogPosition.ZERO, entry(3, 1)));
             assertEquals(
-                    new AppendEntriesReply(3, A, new Matched(1)), bench.sent().message());
-            bench.journal.treatWritesWith(Treatment.HOLD);
-            bench.hear(1, append(3, new LogPosition(3, 1), entry(3, 2)));
-            bench.awaitHeldWrites(1);
-            bench.hear(1, append(3, new LogPosition(3, 2), entry(3, 3)));
-            bench.hear(1, append(3, new LogPosition(3, 3), entry(3, 4)));
-            bench.hear(1, append(3, LogPosition.ZERO, entry(3, 1)));
-            bench.hear(1, append(3, new LogPosition(3, 4), entry(3, 5)));
-            bench.assertSilence();
+                    new AppendEntriesReply(3, A, new Matched(1)), fixture.sent().message());
+            fixture.journal.treatWritesWith(Treatment.HOLD);
+            fixture.receive(1, append(3, new LogPosition(3, 1), entry(3, 2)));
+            fixture.awaitHeldWrites(1);
+            fixture.receive(1, append(3, new LogPosition(3, 2), entry(3, 3)));
+            fixture.receive(1, append(3, new LogPosition(3, 3), entry(3, 4)));
+            fixture.receive(1, append(3, LogPosition.ZERO, entry(3, 1)));
+            fixture.receive(1, append(3, new LogPosition(3, 4), entry(3, 5)));
+            fixture.assertNothingSent();
 
-            bench.journal.release();
+            fixture.journal.release();
 
             assertEquals(
-                    new AppendEntriesReply(3, A, new Matched(2)), bench.sent().message());
+                    new AppendEntriesReply(3, A, new Matched(2)), fixture.sent().message());
             assertEquals(
-                    new AppendEntriesReply(3, A, new Matched(4)), bench.sent().message());
+                    new AppendEntriesReply(3, A, new Matched(4)), fixture.sent().message());
             assertEquals(
-                    new AppendEntriesReply(3, A, new Matched(5)), bench.sent().message());
-            bench.assertSilence();
+                    new AppendEntriesReply(3, A, new Matched(5)), fixture.sent().message());
+            fixture.assertNothingSent();
         }
     }
 
     @Test
-    @DisplayName("K1 what an earlier start of a peer said is over")
-    void whatAnEarlierStartOfAPeerSaidIsOver() {
-        try (NodeBench bench = leading()) {
-            bench.hear(5, new HeartbeatReply(1, B, 0, false));
+    @DisplayName("K1 messages of a peer's earlier incarnation are ignored")
+    void ignoresMessagesOfAnEarlierIncarnation() {
+        try (NodeFixture fixture = leading()) {
+            fixture.receive(5, new HeartbeatReply(1, B, 0, false));
 
-            bench.hear(4, new AppendEntriesReply(9, B, new Matched(1)));
-            bench.hear(4, new AppendEntriesReply(1, B, new Matched(1)));
+            fixture.receive(4, new AppendEntriesReply(9, B, new Matched(1)));
+            fixture.receive(4, new AppendEntriesReply(1, B, new Matched(1)));
 
-            GroupStatus status = bench.status();
+            GroupStatus status = fixture.status();
             assertEquals(Role.LEADER, status.role());
             assertEquals(1, status.term());
             assertEquals(0, status.commitIndex());
-            bench.hear(5, new AppendEntriesReply(1, B, new Matched(1)));
-            bench.awaitCommitted(1); // With its own write, which may still be under way.
+            fixture.receive(5, new AppendEntriesReply(1, B, new Matched(1)));
+            fixture.awaitCommitted(1); // Needs its own write, which may still be in progress.
         }
     }
 
     @Test
-    @DisplayName("C10 K1 to a peer that has started anew, what was under way is sent again")
-    void toAPeerThatHasStartedAnewItIsSentAgain() {
-        try (NodeBench bench = leading()) {
-            bench.hear(5, new HeartbeatReply(1, C, 0, false));
-            bench.assertSilence();
+    @DisplayName("C10 K1 in-flight entries are resent to a restarted peer")
+    void resendsEntriesToARestartedPeer() {
+        try (NodeFixture fixture = leading()) {
+            fixture.receive(5, new HeartbeatReply(1, C, 0, false));
+            fixture.assertNothingSent();
 
-            bench.hear(6, new HeartbeatReply(1, C, 0, false));
+            fixture.receive(6, new HeartbeatReply(1, C, 0, false));
 
-            Sent again = bench.sent();
+            Sent again = fixture.sent();
             assertEquals(C, again.to());
             assertInstanceOf(AppendEntries.class, again.message());
         }
     }
 
     @Test
-    @DisplayName("A11 K1 each start is a follower of the saved term, under a number of its own")
+    @DisplayName("A11 K1 a node starts as a follower of the saved term, with a new incarnation")
     void eachStartIsAFollowerOfTheSavedTerm() {
         TermAndVote saved = new TermAndVote(6, Optional.of(A));
-        try (NodeBench bench = new NodeBench(A, B, C)
-                .presuming(new Started(3, 3), new TermAndVoteSaved(saved))
+        try (NodeFixture fixture = new NodeFixture(A, B, C)
+                .withStored(new Started(3, 3), new TermAndVoteSaved(saved))
                 .start()
                 .recovered()) {
-            GroupStatus status = bench.status();
+            GroupStatus status = fixture.status();
 
             assertEquals(Role.FOLLOWER, status.role());
             assertEquals(6, status.term());
             assertEquals(4, status.incarnation());
-            bench.hear(1, new RequestVote(6, B, new LogPosition(9, 9), false));
-            assertEquals(new Sent(B, 4, new RequestVoteReply(6, A, false)), bench.sent());
+            fixture.receive(1, new RequestVote(6, B, new LogPosition(9, 9), false));
+            assertEquals(new Sent(B, 4, new RequestVoteReply(6, A, false)), fixture.sent());
         }
     }
 
     @Test
-    @DisplayName("A2 H1 K6 a node whose log fails votes no more, acknowledges nothing, and says why")
-    void aNodeWhoseLogFailsVotesNoMore() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.journal.treatWritesWith(Treatment.FAIL);
-            bench.hear(1, CANDIDATE_B);
-            bench.stateMachine.expectMessageClass(LeaderChanged.class, PATIENCE);
-            bench.stateMachine.expectMessageClass(LeaderChanged.class, PATIENCE);
-            ParticipationEnded ended = bench.stateMachine.expectMessageClass(ParticipationEnded.class, PATIENCE);
+    @DisplayName("A2 H1 K6 a node whose log fails stops voting and acknowledging, and reports why")
+    void nodeHaltsWhenItsLogFails() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.journal.treatWritesWith(Treatment.FAIL);
+            fixture.receive(1, CANDIDATE_B);
+            fixture.stateMachine.expectMessageClass(LeaderChanged.class, TIMEOUT);
+            fixture.stateMachine.expectMessageClass(LeaderChanged.class, TIMEOUT);
+            ParticipationEnded ended = fixture.stateMachine.expectMessageClass(ParticipationEnded.class, TIMEOUT);
             assertTrue(ended.reason().contains("the disk is gone"), ended.reason());
 
-            bench.journal.treatWritesWith(Treatment.STORE);
-            bench.hear(1, CANDIDATE_B);
-            bench.hear(1, new RequestVote(7, C, LogPosition.ZERO, false));
-            bench.hear(1, new RequestPreVote(7, C, LogPosition.ZERO));
-            bench.hear(1, append(7, LogPosition.ZERO, entry(7, 1)));
-            bench.hear(1, new Heartbeat(7, B, 0, 0, true));
-            bench.electionTimeout();
+            fixture.journal.treatWritesWith(Treatment.STORE);
+            fixture.receive(1, CANDIDATE_B);
+            fixture.receive(1, new RequestVote(7, C, LogPosition.ZERO, false));
+            fixture.receive(1, new RequestPreVote(7, C, LogPosition.ZERO));
+            fixture.receive(1, append(7, LogPosition.ZERO, entry(7, 1)));
+            fixture.receive(1, new Heartbeat(7, B, 0, 0, true));
+            fixture.electionTimeout();
 
-            bench.assertSilence();
-            GroupStatus status = bench.status();
+            fixture.assertNothingSent();
+            GroupStatus status = fixture.status();
             assertEquals(Role.HALTED, status.role());
             assertEquals(Optional.of(ended.reason()), status.trouble());
-            assertEquals(ended.reason(), bench.halted.get());
+            assertEquals(ended.reason(), fixture.halted.get());
         }
     }
 
     @Test
-    @DisplayName("C23 a leader whose own write fails leads no more")
-    void aLeaderWhoseOwnWriteFailsLeadsNoMore() {
-        try (NodeBench bench = leading()) {
-            bench.journal.treatWritesWith(Treatment.REJECT);
-            bench.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
+    @DisplayName("C23 a leader whose own write fails halts")
+    void leaderHaltsWhenItsOwnWriteFails() {
+        try (NodeFixture fixture = leading()) {
+            fixture.journal.treatWritesWith(Treatment.REJECT);
+            fixture.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
 
-            bench.stateMachine.expectMessage(PATIENCE, new LeaderChanged(1, Optional.empty()));
-            bench.stateMachine.expectMessageClass(ParticipationEnded.class, PATIENCE);
-            assertEquals(Role.HALTED, bench.status().role());
+            fixture.stateMachine.expectMessage(TIMEOUT, new LeaderChanged(1, Optional.empty()));
+            fixture.stateMachine.expectMessageClass(ParticipationEnded.class, TIMEOUT);
+            assertEquals(Role.HALTED, fixture.status().role());
         }
     }
 
     @Test
-    @DisplayName("H16 a node whose log can't be read takes no part, and says why")
-    void aNodeWhoseLogCantBeReadTakesNoPart() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming(new Started(1, 1))) {
-            bench.journal.failReplays(new IllegalStateException("record 7 is damaged"));
-            bench.start();
-            ParticipationEnded ended = bench.stateMachine.expectMessageClass(ParticipationEnded.class, PATIENCE);
+    @DisplayName("H16 a node with an unreadable log halts, and reports why")
+    void nodeHaltsWhenItsLogIsUnreadable() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored(new Started(1, 1))) {
+            fixture.journal.failReplays(new IllegalStateException("record 7 is damaged"));
+            fixture.start();
+            ParticipationEnded ended = fixture.stateMachine.expectMessageClass(ParticipationEnded.class, TIMEOUT);
             assertTrue(ended.reason().contains("record 7 is damaged"), ended.reason());
 
-            bench.hear(1, CANDIDATE_B);
+            fixture.receive(1, CANDIDATE_B);
 
-            bench.assertSilence();
-            assertEquals(Role.HALTED, bench.status().role());
+            fixture.assertNothingSent();
+            assertEquals(Role.HALTED, fixture.status().role());
         }
     }
 
     @Test
     @DisplayName("A16 two leaders of one term halt the node that sees them, loudly")
     void twoLeadersOfOneTermHaltTheNode() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.hear(1, new Heartbeat(3, B, 0, 0, true));
-            bench.sent(HeartbeatReply.class);
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.receive(1, new Heartbeat(3, B, 0, 0, true));
+            fixture.sent(HeartbeatReply.class);
 
-            bench.hear(1, new Heartbeat(3, C, 0, 0, true));
+            fixture.receive(1, new Heartbeat(3, C, 0, 0, true));
 
-            GroupStatus status = bench.status();
+            GroupStatus status = fixture.status();
             assertEquals(Role.HALTED, status.role());
             assertTrue(status.trouble().orElseThrow().contains("both b and c lead term 3"));
-            bench.assertSilence();
+            fixture.assertNothingSent();
         }
     }
 
     @Test
-    @DisplayName("C26 a state machine that can't go on halts its node")
-    void aStateMachineThatCantGoOnHaltsItsNode() {
-        try (NodeBench bench = leading()) {
-            bench.node().tell(new StateMachineFailed("no class for that event"));
+    @DisplayName("C26 a failed state machine halts its node")
+    void failedStateMachineHaltsItsNode() {
+        try (NodeFixture fixture = leading()) {
+            fixture.node().tell(new StateMachineFailed("no class for that event"));
 
-            bench.stateMachine.expectMessage(PATIENCE, new LeaderChanged(1, Optional.empty()));
-            bench.stateMachine.expectMessage(PATIENCE, new ParticipationEnded("no class for that event"));
+            fixture.stateMachine.expectMessage(TIMEOUT, new LeaderChanged(1, Optional.empty()));
+            fixture.stateMachine.expectMessage(TIMEOUT, new ParticipationEnded("no class for that event"));
         }
     }
 
     @Test
-    void tellsTheStateMachineWhatIsCommittedOnceAndInOrder() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.hear(1, append(3, LogPosition.ZERO, entry(3, 1), entry(3, 2), entry(3, 3)));
-            bench.stateMachine.expectMessage(PATIENCE, new LeaderChanged(3, Optional.of(B)));
-            bench.hear(1, new Heartbeat(3, B, 2, 0, false));
-            bench.stateMachine.expectMessage(PATIENCE, new Committed(List.of(entry(3, 1), entry(3, 2))));
-            bench.hear(1, new Heartbeat(3, B, 2, 0, false));
-            bench.hear(1, new Heartbeat(3, B, 3, 0, false));
-            bench.stateMachine.expectMessage(PATIENCE, new Committed(List.of(entry(3, 3))));
+    void deliversCommittedEntriesOnceAndInOrder() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.receive(1, append(3, LogPosition.ZERO, entry(3, 1), entry(3, 2), entry(3, 3)));
+            fixture.stateMachine.expectMessage(TIMEOUT, new LeaderChanged(3, Optional.of(B)));
+            fixture.receive(1, new Heartbeat(3, B, 2, 0, false));
+            fixture.stateMachine.expectMessage(TIMEOUT, new Committed(List.of(entry(3, 1), entry(3, 2))));
+            fixture.receive(1, new Heartbeat(3, B, 2, 0, false));
+            fixture.receive(1, new Heartbeat(3, B, 3, 0, false));
+            fixture.stateMachine.expectMessage(TIMEOUT, new Committed(List.of(entry(3, 3))));
         }
     }
 
     @Test
-    @DisplayName("F1 a leader's reads are ready behind what is committed")
-    void aLeadersReadsAreReadyBehindWhatIsCommitted() {
-        try (NodeBench bench = leading()) {
-            bench.node().tell(new ConfirmReads(1, 7));
-            bench.sent(Heartbeat.class);
-            bench.sent(Heartbeat.class);
-            bench.hear(1, new HeartbeatReply(1, B, 1, true));
-            bench.hear(1, new AppendEntriesReply(1, B, new Matched(1)));
+    @DisplayName("F1 a leader's reads become ready after the commit notice")
+    void readsBecomeReadyAfterTheCommitNotice() {
+        try (NodeFixture fixture = leading()) {
+            fixture.node().tell(new ConfirmReads(1, 7));
+            fixture.sent(Heartbeat.class);
+            fixture.sent(Heartbeat.class);
+            fixture.receive(1, new HeartbeatReply(1, B, 1, true));
+            fixture.receive(1, new AppendEntriesReply(1, B, new Matched(1)));
 
-            bench.stateMachine.expectMessageClass(Committed.class, PATIENCE);
-            bench.stateMachine.expectMessage(PATIENCE, new ReadsReady(List.of(7L)));
+            fixture.stateMachine.expectMessageClass(Committed.class, TIMEOUT);
+            fixture.stateMachine.expectMessage(TIMEOUT, new ReadsReady(List.of(7L)));
         }
     }
 
     @Test
-    void tellsHowLongItsDiskHasBeenAtAWrite() {
-        try (NodeBench bench = leading()) {
-            bench.peers.awaitAssert(PATIENCE, () -> {
-                assertEquals(0, bench.status().disk().writesUnderWay());
+    void reportsTheDurationOfAWriteInProgress() {
+        try (NodeFixture fixture = leading()) {
+            fixture.peers.awaitAssert(TIMEOUT, () -> {
+                assertEquals(0, fixture.status().disk().writesUnderWay());
                 return Optional.empty();
             });
-            DiskStatus before = bench.status().disk();
+            DiskStatus before = fixture.status().disk();
             assertEquals(0, before.underWayMillis());
-            assertTrue(before.writeCount() > 0, () -> "How it came to lead was written: " + before);
-            bench.journal.treatWritesWith(Treatment.HOLD);
-            bench.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
-            bench.awaitHeldWrites(1);
+            assertTrue(before.writeCount() > 0, () -> "The election was persisted: " + before);
+            fixture.journal.treatWritesWith(Treatment.HOLD);
+            fixture.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
+            fixture.awaitHeldWrites(1);
 
-            bench.pass(Duration.ofMillis(700));
+            fixture.pass(Duration.ofMillis(700));
 
-            GroupStatus status = bench.status();
+            GroupStatus status = fixture.status();
             assertEquals(new DiskStatus(1, 700, before.writeCount()), status.disk());
             assertEquals(1, status.log().durableIndex());
             assertEquals(2, status.lastLog().index());
@@ -380,12 +383,12 @@ class NodeTest {
     }
 
     @Test
-    void aLeaderTellsWhatItKnowsOfItsPeers() {
-        try (NodeBench bench = leading()) {
-            bench.hear(1, new AppendEntriesReply(1, B, new Matched(1)));
-            bench.pass(Duration.ofMillis(700));
+    void leaderReportsPeerProgress() {
+        try (NodeFixture fixture = leading()) {
+            fixture.receive(1, new AppendEntriesReply(1, B, new Matched(1)));
+            fixture.pass(Duration.ofMillis(700));
 
-            List<PeerStatus> peers = bench.status().peers();
+            List<PeerStatus> peers = fixture.status().peers();
 
             assertEquals(
                     new PeerStatus(B, 1, 2, PeerStatus.Mode.REPLICATE, PeerStatus.Standing.COUNTS, 0, 700, 0, 0),
@@ -398,35 +401,35 @@ class NodeTest {
     }
 
     @Test
-    void whatWasAskedOfAnEarlierLeadershipHasNoEffect() {
-        try (NodeBench bench = leading()) {
-            bench.node().tell(new Propose(0, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
-            bench.node().tell(new ConfirmReads(0, 7));
+    void ignoresRequestsForAnEarlierTerm() {
+        try (NodeFixture fixture = leading()) {
+            fixture.node().tell(new Propose(0, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
+            fixture.node().tell(new ConfirmReads(0, 7));
 
-            bench.assertSilence();
-            assertEquals(new LogPosition(1, 1), bench.status().lastLog());
+            fixture.assertNothingSent();
+            assertEquals(new LogPosition(1, 1), fixture.status().lastLog());
         }
     }
 
     @Test
     @DisplayName("C25 a node alone in its group commits what it has on disk")
     void aNodeAloneCommitsWhatItHasOnDisk() {
-        try (NodeBench bench = new NodeBench(A).presuming().start().recovered()) {
-            bench.journal.treatWritesWith(Treatment.HOLD);
-            bench.electionTimeout();
-            bench.awaitHeldWrites(1);
-            assertEquals(Role.CANDIDATE, bench.status().role());
-            bench.journal.release();
+        try (NodeFixture fixture = new NodeFixture(A).withStored().start().recovered()) {
+            fixture.journal.treatWritesWith(Treatment.HOLD);
+            fixture.electionTimeout();
+            fixture.awaitHeldWrites(1);
+            assertEquals(Role.CANDIDATE, fixture.status().role());
+            fixture.journal.release();
 
-            bench.stateMachine.expectMessage(PATIENCE, new LeaderChanged(1, Optional.empty()));
-            bench.stateMachine.expectMessageClass(LeadershipGained.class, PATIENCE);
-            bench.stateMachine.expectMessageClass(Committed.class, PATIENCE);
-            bench.journal.treatWritesWith(Treatment.HOLD);
-            bench.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
-            bench.awaitHeldWrites(1);
-            assertEquals(1, bench.status().commitIndex());
-            bench.journal.release();
-            bench.stateMachine.expectMessage(PATIENCE, new Committed(List.of(entry(1, 2))));
+            fixture.stateMachine.expectMessage(TIMEOUT, new LeaderChanged(1, Optional.empty()));
+            fixture.stateMachine.expectMessageClass(LeadershipGained.class, TIMEOUT);
+            fixture.stateMachine.expectMessageClass(Committed.class, TIMEOUT);
+            fixture.journal.treatWritesWith(Treatment.HOLD);
+            fixture.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
+            fixture.awaitHeldWrites(1);
+            assertEquals(1, fixture.status().commitIndex());
+            fixture.journal.release();
+            fixture.stateMachine.expectMessage(TIMEOUT, new Committed(List.of(entry(1, 2))));
         }
     }
 }

@@ -15,14 +15,14 @@ import org.uitto.core.Transition.Outbound;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 
-/** What is held back until the disk knows it. */
+/** Tests that messages are held until their write is durable. */
 class OutboxTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
 
-    private final List<Object> left = new ArrayList<>();
-    private final Outbox outbox = new Outbox(left::add);
+    private final List<Object> sent = new ArrayList<>();
+    private final Outbox outbox = new Outbox(sent::add);
 
     private static Outbound to(NodeId to, PeerMessage message) {
         return new Outbound(to, message);
@@ -41,87 +41,86 @@ class OutboxTest {
     }
 
     @Test
-    @DisplayName("A1 A3 nothing leaves before its write is durable")
-    void nothingLeavesBeforeItsWriteIsDurable() {
+    @DisplayName("A1 A3 nothing is sent before its write is durable")
+    void sendsNothingBeforeItsWriteIsDurable() {
         post(2, vote(4));
 
         outbox.onDurable(1);
-        assertEquals(List.of(), left);
+        assertEquals(List.of(), sent);
         outbox.onDurable(2);
-        assertEquals(List.of(vote(4)), left);
+        assertEquals(List.of(vote(4)), sent);
         outbox.onDurable(3);
-        assertEquals(List.of(vote(4)), left);
+        assertEquals(List.of(vote(4)), sent);
     }
 
     @Test
-    @DisplayName("a vote that waits for the disk is not given by a node that finds out meanwhile that it has no say")
-    void aNodeThatFallsSilentSaysNothingOfWhatWaits() {
+    @DisplayName("a pending vote is dropped if the node finds out meanwhile that it is non-voting")
+    void dropsPendingMessagesWhenTheNodeBecomesNonVoting() {
         List<String> ran = new ArrayList<>();
         outbox.post(2, List.of(vote(4)), () -> ran.add("restart"));
 
         outbox.dropBefore(3);
         outbox.onDurable(2);
 
-        assertEquals(List.of(), left);
+        assertEquals(List.of(), sent);
         assertEquals(List.of("restart"), ran);
     }
 
     @Test
-    @DisplayName(
-            "a vote that waits for the disk is not given to another start of the candidate, which may have forgotten its log")
-    void whatWaitsForAPeerIsNotForItsNextStart() {
+    @DisplayName("a pending vote is not sent to a later incarnation of the candidate, which may have lost its log")
+    void dropsPendingMessagesToARestartedPeer() {
         post(2, vote(4), matched(A, 4, 7));
 
         outbox.dropMessagesTo(B);
         outbox.onDurable(2);
 
-        assertEquals(List.of(matched(A, 4, 7)), left);
+        assertEquals(List.of(matched(A, 4, 7)), sent);
     }
 
     @Test
-    void whatIsDurableAlreadyLeavesAtOnce() {
+    void sendsImmediatelyIfTheWriteIsAlreadyDurable() {
         outbox.onDurable(5);
 
         post(5, vote(4));
         post(0, vote(4));
 
-        assertEquals(List.of(vote(4), vote(4)), left);
+        assertEquals(List.of(vote(4), vote(4)), sent);
     }
 
     @Test
-    void whatWaitsForLessLeavesEarlierThoughPostedLater() {
+    void messageForAnEarlierWriteIsSentFirst() {
         post(2, matched(B, 4, 7));
         post(1, vote(4));
 
         outbox.onDurable(1);
-        assertEquals(List.of(vote(4)), left);
+        assertEquals(List.of(vote(4)), sent);
         outbox.onDurable(2);
-        assertEquals(List.of(vote(4), matched(B, 4, 7)), left);
+        assertEquals(List.of(vote(4), matched(B, 4, 7)), sent);
     }
 
     @Test
-    void runsBehindItsMessages() {
-        outbox.post(1, List.of(vote(4)), () -> left.add("then"));
-        outbox.post(1, List.of(), () -> left.add("and then"));
+    void runsTheCallbackAfterItsMessages() {
+        outbox.post(1, List.of(vote(4)), () -> sent.add("then"));
+        outbox.post(1, List.of(), () -> sent.add("and then"));
 
         outbox.onDurable(1);
 
-        assertEquals(List.of(vote(4), "then", "and then"), left);
+        assertEquals(List.of(vote(4), "then", "and then"), sent);
     }
 
     @Test
-    void ofSeveralAcknowledgementsOnlyTheLastLeaves() {
+    void sendsOnlyTheLastOfSeveralAcknowledgements() {
         post(1, matched(B, 4, 1));
         post(2, matched(B, 4, 3));
         post(3, matched(B, 4, 3), matched(B, 4, 9));
 
         outbox.onDurable(3);
 
-        assertEquals(List.of(matched(B, 4, 9)), left);
+        assertEquals(List.of(matched(B, 4, 9)), sent);
     }
 
     @Test
-    void anAcknowledgementIsReplacedByNothingThatSaysLess() {
+    void keepsAcknowledgementsThatAreNotSuperseded() {
         Outbound conflict = to(B, new AppendEntriesReply(4, A, new Conflict(3, LogPosition.ZERO)));
         List<Outbound> all = List.of(
                 matched(B, 4, 5),
@@ -136,6 +135,6 @@ class OutboxTest {
 
         outbox.onDurable(1);
 
-        assertEquals(all, left);
+        assertEquals(all, sent);
     }
 }

@@ -2,11 +2,11 @@ package org.uitto.role.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.role.internal.NodeBench.A;
-import static org.uitto.role.internal.NodeBench.B;
-import static org.uitto.role.internal.NodeBench.C;
-import static org.uitto.role.internal.NodeBench.ELECTION_TIMEOUT;
-import static org.uitto.role.internal.NodeBench.PATIENCE;
+import static org.uitto.role.internal.NodeFixture.A;
+import static org.uitto.role.internal.NodeFixture.B;
+import static org.uitto.role.internal.NodeFixture.C;
+import static org.uitto.role.internal.NodeFixture.ELECTION_TIMEOUT;
+import static org.uitto.role.internal.NodeFixture.TIMEOUT;
 import static org.uitto.role.internal.NodeTest.append;
 import static org.uitto.role.internal.NodeTest.entry;
 import static org.uitto.role.internal.NodeTest.leading;
@@ -35,105 +35,111 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.TransferReply;
 import org.uitto.role.internal.RaftInput.Wake;
 
-/** How a node comes to rest with its group, and what wakes it. */
+/** Tests how a node becomes quiescent, and what wakes it. */
 class QuiescentNodeTest {
     @Test
-    void aLeaderWithNothingToDoSaysNothingUntilThereIs() {
-        try (NodeBench bench = leading(Duration.ofSeconds(2))) {
+    void idleLeaderSendsNothingUntilTheNextProposal() {
+        try (NodeFixture fixture = leading(Duration.ofSeconds(2))) {
             for (NodeId peer : List.of(B, C)) {
-                bench.hear(1, new AppendEntriesReply(1, peer, new Matched(1)));
+                fixture.receive(1, new AppendEntriesReply(1, peer, new Matched(1)));
             }
-            bench.awaitCommitted(1);
-            bench.awaitDurable(1);
+            fixture.awaitCommitted(1);
+            fixture.awaitDurable(1);
             for (int ticks = 1; ticks <= 2; ticks++) {
-                bench.pass(Duration.ofSeconds(1));
-                bench.sent(Heartbeat.class);
-                bench.sent(Heartbeat.class);
+                fixture.pass(Duration.ofSeconds(1));
+                fixture.sent(Heartbeat.class);
+                fixture.sent(Heartbeat.class);
             }
-            bench.pass(Duration.ofSeconds(1));
+            fixture.pass(Duration.ofSeconds(1));
             assertEquals(
-                    new NodeBench.Rest(Optional.of(new Quiescent(A, 1, 1)), List.of(B, C)),
-                    bench.rests.receiveMessage(PATIENCE));
-            bench.pass(ELECTION_TIMEOUT.multipliedBy(5));
-            bench.assertSilence();
-            assertTrue(bench.status().quiescent());
+                    new NodeFixture.QuiescenceNotice(Optional.of(new Quiescent(A, 1, 1)), List.of(B, C)),
+                    fixture.quiescenceNotices.receiveMessage(TIMEOUT));
+            fixture.pass(ELECTION_TIMEOUT.multipliedBy(5));
+            fixture.assertNothingSent();
+            assertTrue(fixture.status().quiescent());
 
-            bench.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
+            fixture.node().tell(new Propose(1, Payloads.single(EntryKind.EVENTS, new byte[] {1})));
 
-            assertEquals(new NodeBench.Rest(Optional.empty(), List.of()), bench.rests.receiveMessage(PATIENCE));
-            bench.sent(AppendEntries.class);
-            bench.sent(AppendEntries.class);
-            bench.pass(Duration.ofSeconds(1));
-            bench.sent(Heartbeat.class);
-            assertEquals(Role.LEADER, bench.status().role());
+            assertEquals(
+                    new NodeFixture.QuiescenceNotice(Optional.empty(), List.of()),
+                    fixture.quiescenceNotices.receiveMessage(TIMEOUT));
+            fixture.sent(AppendEntries.class);
+            fixture.sent(AppendEntries.class);
+            fixture.pass(Duration.ofSeconds(1));
+            fixture.sent(Heartbeat.class);
+            assertEquals(Role.LEADER, fixture.status().role());
         }
     }
 
     @Test
-    void aQuiescentLeaderWhoseFollowersAreGoneLeadsNoMoreOnceItIsWoken() {
-        try (NodeBench bench = leading(Duration.ofSeconds(2))) {
+    void wokenLeaderWithoutFollowersStepsDown() {
+        try (NodeFixture fixture = leading(Duration.ofSeconds(2))) {
             for (NodeId peer : List.of(B, C)) {
-                bench.hear(1, new AppendEntriesReply(1, peer, new Matched(1)));
+                fixture.receive(1, new AppendEntriesReply(1, peer, new Matched(1)));
             }
-            bench.awaitCommitted(1);
-            bench.awaitDurable(1);
-            while (!bench.status().quiescent()) {
-                bench.pass(Duration.ofSeconds(1));
+            fixture.awaitCommitted(1);
+            fixture.awaitDurable(1);
+            while (!fixture.status().quiescent()) {
+                fixture.pass(Duration.ofSeconds(1));
             }
 
-            bench.node().tell(Wake.INSTANCE);
-            bench.pass(ELECTION_TIMEOUT.plusSeconds(1));
+            fixture.node().tell(Wake.INSTANCE);
+            fixture.pass(ELECTION_TIMEOUT.plusSeconds(1));
 
-            assertEquals(Role.FOLLOWER, bench.status().role());
+            assertEquals(Role.FOLLOWER, fixture.status().role());
         }
     }
 
     @Test
-    void aRestingGroupIsNotHandedToWhoWasSilentBefore() {
-        try (NodeBench bench = leading(Duration.ofSeconds(2))) {
-            bench.hear(1, new AppendEntriesReply(1, B, new Matched(1)));
-            bench.awaitCommitted(1);
-            bench.awaitDurable(1);
-            while (!bench.status().quiescent()) {
-                bench.pass(Duration.ofSeconds(1));
-                bench.hear(1, new HeartbeatReply(1, B, 0, false));
+    void quiescentLeaderRefusesTransferToAnUnresponsivePeer() {
+        try (NodeFixture fixture = leading(Duration.ofSeconds(2))) {
+            fixture.receive(1, new AppendEntriesReply(1, B, new Matched(1)));
+            fixture.awaitCommitted(1);
+            fixture.awaitDurable(1);
+            while (!fixture.status().quiescent()) {
+                fixture.pass(Duration.ofSeconds(1));
+                fixture.receive(1, new HeartbeatReply(1, B, 0, false));
             }
-            List<PeerStatus> peers = bench.status().peers();
+            List<PeerStatus> peers = fixture.status().peers();
             assertEquals(0, peers.get(0).heardMillisAgo());
             assertTrue(peers.get(1).heardMillisAgo() >= ELECTION_TIMEOUT.toMillis(), peers::toString);
 
-            assertEquals(TransferReply.NO_SUCCESSOR, handOver(bench, C));
-            assertTrue(bench.status().peers().get(1).heardMillisAgo() >= ELECTION_TIMEOUT.toMillis());
+            assertEquals(TransferReply.NO_SUCCESSOR, handOver(fixture, C));
+            assertTrue(fixture.status().peers().get(1).heardMillisAgo() >= ELECTION_TIMEOUT.toMillis());
 
-            bench.hear(1, new HeartbeatReply(1, C, 0, false));
-            assertEquals(TransferReply.BEGUN, handOver(bench, C));
+            fixture.receive(1, new HeartbeatReply(1, C, 0, false));
+            assertEquals(TransferReply.BEGUN, handOver(fixture, C));
         }
     }
 
-    private static TransferReply handOver(NodeBench bench, NodeId target) {
-        TestProbe<TransferReply> asker = bench.kit.createTestProbe();
-        bench.node().tell(new TransferLeadership(Optional.of(target), asker.getRef()::tell));
-        return asker.receiveMessage(PATIENCE);
+    private static TransferReply handOver(NodeFixture fixture, NodeId target) {
+        TestProbe<TransferReply> asker = fixture.kit.createTestProbe();
+        fixture.node().tell(new TransferLeadership(Optional.of(target), asker.getRef()::tell));
+        return asker.receiveMessage(TIMEOUT);
     }
 
     @Test
-    void aFollowerOfAQuiescentLeaderStandsOnceItIsWoken() {
-        try (NodeBench bench = new NodeBench(A, B, C).presuming().start().recovered()) {
-            bench.hear(1, append(1, LogPosition.ZERO, entry(1, 1)));
-            bench.sent(AppendEntriesReply.class);
-            bench.hear(1, new Heartbeat(1, B, 1, 0, true));
-            bench.sent(HeartbeatReply.class);
+    void quiescentFollowerCampaignsOnlyAfterWaking() {
+        try (NodeFixture fixture = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            fixture.receive(1, append(1, LogPosition.ZERO, entry(1, 1)));
+            fixture.sent(AppendEntriesReply.class);
+            fixture.receive(1, new Heartbeat(1, B, 1, 0, true));
+            fixture.sent(HeartbeatReply.class);
             Quiescent leader = new Quiescent(B, 1, 1);
 
-            bench.node().tell(new LeaderQuiescent(leader));
+            fixture.node().tell(new LeaderQuiescent(leader));
 
-            assertEquals(new NodeBench.Rest(Optional.of(leader), List.of()), bench.rests.receiveMessage(PATIENCE));
-            bench.pass(ELECTION_TIMEOUT.multipliedBy(5));
-            bench.assertSilence();
-            bench.node().tell(Wake.INSTANCE);
-            assertEquals(new NodeBench.Rest(Optional.empty(), List.of()), bench.rests.receiveMessage(PATIENCE));
-            bench.pass(ELECTION_TIMEOUT.dividedBy(2));
-            bench.sent(RequestPreVote.class);
+            assertEquals(
+                    new NodeFixture.QuiescenceNotice(Optional.of(leader), List.of()),
+                    fixture.quiescenceNotices.receiveMessage(TIMEOUT));
+            fixture.pass(ELECTION_TIMEOUT.multipliedBy(5));
+            fixture.assertNothingSent();
+            fixture.node().tell(Wake.INSTANCE);
+            assertEquals(
+                    new NodeFixture.QuiescenceNotice(Optional.empty(), List.of()),
+                    fixture.quiescenceNotices.receiveMessage(TIMEOUT));
+            fixture.pass(ELECTION_TIMEOUT.dividedBy(2));
+            fixture.sent(RequestPreVote.class);
         }
     }
 }

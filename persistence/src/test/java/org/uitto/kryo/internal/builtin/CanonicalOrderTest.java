@@ -23,7 +23,7 @@ import org.uitto.kryo.Messages;
 
 /** Equal collections have equal bytes, whatever their history. */
 final class CanonicalOrderTest extends CodecTest {
-    /** Of one kind each; some of them with equal hashes, so that a HashMap has them in the order in which they came. */
+    /** Lists of keys; some have equal hash codes, so that a HashMap keeps them in insertion order. */
     static List<List<Object>> keys() {
         return List.of(
                 List.of("Aa", "BB", "C#", "a", "b", ""),
@@ -65,7 +65,9 @@ final class CanonicalOrderTest extends CodecTest {
         }
     }
 
-    /** The JDK draws the order of these anew in each JVM: only fixed bytes show that it does not matter. */
+    /**
+     * The JDK randomizes the order of these collections per JVM, so only fixed bytes can show that it has no effect.
+     */
     @Test
     void immutableCollectionsHaveTheSameBytesInEachJvm() throws Exception {
         assertEquals("0306020604" + "0606", hex(Set.of(3, 1, 2)));
@@ -78,7 +80,7 @@ final class CanonicalOrderTest extends CodecTest {
     }
 
     @Test
-    void anOrderThatMeansSomethingIsKept() throws Exception {
+    void preservesInsertionOrderOfLinkedCollections() throws Exception {
         LinkedHashMap<Object, Object> map = new LinkedHashMap<>();
         map.put("b", 1);
         map.put("a", 2);

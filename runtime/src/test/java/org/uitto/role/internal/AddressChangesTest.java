@@ -12,48 +12,48 @@ import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 
-/** Which members have moved, by what they say of themselves. */
-class RelocationsTest {
+/** Tests detecting address changes from the addresses that members report. */
+class AddressChangesTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
     private static final Configuration PRESENT =
             Configuration.of(Map.of(A, Member.at("10.0.0.1:7351"), B, Member.at("10.0.0.2:7351"), C, Member.UNKNOWN));
 
-    private final AddressChanges relocations = new AddressChanges(100);
-    private final Map<NodeId, String> heard = new HashMap<>(Map.of(A, "10.0.0.1:7351"));
+    private final AddressChanges changes = new AddressChanges(100);
+    private final Map<NodeId, String> reported = new HashMap<>(Map.of(A, "10.0.0.1:7351"));
 
     private Map<NodeId, String> settledAt(long nowNanos) {
-        return relocations.settled(PRESENT, node -> Optional.ofNullable(heard.get(node)), nowNanos);
+        return changes.settled(PRESENT, node -> Optional.ofNullable(reported.get(node)), nowNanos);
     }
 
     @Test
-    void whoeverSaysTheSameForLongEnoughHasMoved() {
+    void stableNewAddressCountsAsAMove() {
         assertEquals(Map.of(), settledAt(0));
-        assertTrue(relocations.isEmpty());
+        assertTrue(changes.isEmpty());
 
-        heard.put(B, "10.0.0.9:7351");
+        reported.put(B, "10.0.0.9:7351");
 
         assertEquals(Map.of(), settledAt(10));
-        assertFalse(relocations.isEmpty());
+        assertFalse(changes.isEmpty());
         assertEquals(Map.of(), settledAt(109));
         assertEquals(Map.of(B, "10.0.0.9:7351"), settledAt(110));
-        heard.put(B, "10.0.0.2:7351");
+        reported.put(B, "10.0.0.2:7351");
         assertEquals(Map.of(), settledAt(120));
-        assertTrue(relocations.isEmpty());
+        assertTrue(changes.isEmpty());
     }
 
     @Test
-    void whoeverIsHeardInTwoPlacesInTurnHasNotMoved() {
+    void alternatingAddressesDoNotCountAsAMove() {
         for (int i = 0; i < 100; i++) {
-            heard.put(B, i % 2 == 0 ? "10.0.0.9:7351" : "10.0.0.8:7351");
+            reported.put(B, i % 2 == 0 ? "10.0.0.9:7351" : "10.0.0.8:7351");
             assertEquals(Map.of(), settledAt(i * 90L));
         }
     }
 
     @Test
-    void whoseAddressTheGroupDoesNotSayMayBeAnywhere() {
-        heard.put(C, "10.0.0.3:7351");
+    void ignoresMembersWithoutARecordedAddress() {
+        reported.put(C, "10.0.0.3:7351");
 
         settledAt(0);
 

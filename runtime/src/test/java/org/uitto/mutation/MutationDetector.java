@@ -15,18 +15,18 @@ import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.SimulationSearch;
 
-/** Looks, in the process of a mutant, whether anything is wrong, and says so in one line. */
-public final class Witness {
-    /** What the line begins with. */
+/** Runs a simulation or a test in a mutant's process, and prints the first failure in one line. */
+public final class MutationDetector {
+    /** The prefix of that line. */
     static final String NOTICED = "noticed: ";
 
     private static final int SEEDS_AT_A_TIME = 16;
     private static final int MAX_LENGTH = 160;
 
-    private Witness() {}
+    private MutationDetector() {}
 
     /**
-     * Looks once.
+     * Runs the detector once.
      *
      * @param arguments {@code seeds N}, {@code operator-seeds N} or {@code test CLASS}
      */
@@ -38,7 +38,7 @@ public final class Witness {
             default -> byTest(Class.forName(words[1]));
         };
         noticed.ifPresent(what -> System.out.println(NOTICED + what));
-        System.exit(0); // Whatever a mutant has left running.
+        System.exit(0); // Stops any threads that the mutant left running.
     }
 
     private static Optional<String> bySeeds(long count) {
@@ -50,7 +50,7 @@ public final class Witness {
                         try {
                             RaftSimulation.run(seed);
                         } catch (SimulationFailure e) {
-                            failures.put(seed, briefly(e));
+                            failures.put(seed, summaryOf(e));
                         }
                     });
             if (!failures.isEmpty()) {
@@ -65,7 +65,7 @@ public final class Witness {
         return SimulationSearch.runOperators(
                         new SimulationSearch.Plan(1, count, unlimited, 1), unlimited, progress -> {})
                 .violation()
-                .map(found -> "operator seed " + found.seed() + ", " + briefly(found.failure()));
+                .map(found -> "operator seed " + found.seed() + ", " + summaryOf(found.failure()));
     }
 
     private static Optional<String> byTest(Class<?> test) {
@@ -81,7 +81,7 @@ public final class Witness {
                 .findFirst();
     }
 
-    private static String briefly(Throwable failure) {
+    private static String summaryOf(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         String what = String.valueOf(cause.getMessage())
                 .lines()

@@ -25,20 +25,20 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.LogWindow;
 
-/** An index of the log is no sequence number of the journal (scenario K12). */
-class JournalExtentTest {
+/** Log indexes are not journal sequence numbers (scenario K12). */
+class JournalRetentionTest {
     private static final Configuration GROUP_OF_ONE = Configuration.of(List.of(new NodeId("a")));
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, 300);
     }
 
-    /** Where each entry of the log was stored last, told naively: the events before the first of them are not needed. */
+    /** The model records the event that last stored each entry; events before the first of these are not needed. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void letsGoOfExactlyTheEventsThatHoldNoLiveEntry(long seed) {
+    void releasesExactlyTheEventsWithoutLiveEntries(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        JournalRetention extent = new JournalRetention();
+        JournalRetention retention = new JournalRetention();
         LogWindow log = new LogWindow();
         Map<Long, Long> storedAt = new HashMap<>();
         long compactedAt = 0;
@@ -47,7 +47,7 @@ class JournalExtentTest {
         for (long sequenceNr = 1; sequenceNr <= 60; sequenceNr++) {
             List<LogMutation> event = new ArrayList<>();
             for (int i = 0; i <= random.nextInt(3); i++) {
-                LogMutation mutation = drawn(random, log, committed, term);
+                LogMutation mutation = randomMutation(random, log, committed, term);
                 if (mutation instanceof EntriesAppended appended) {
                     log.apply(appended);
                     term = Math.max(term, appended.last().term());
@@ -68,7 +68,7 @@ class JournalExtentTest {
                 event.add(mutation);
             }
             long number = sequenceNr;
-            event.forEach(mutation -> extent.onStored(number, mutation));
+            event.forEach(mutation -> retention.onStored(number, mutation));
             committed =
                     Math.max(committed, random.nextLong(committed, log.last().index() + 1));
             term += random.nextInt(2);
@@ -77,13 +77,13 @@ class JournalExtentTest {
             for (long index = log.base().index() + 1; index <= log.last().index(); index++) {
                 firstNeeded = Math.min(firstNeeded, storedAt.getOrDefault(index, 0L));
             }
-            assertEquals(Math.max(0, firstNeeded - 1), extent.deletableTo(), "after event " + sequenceNr);
+            assertEquals(Math.max(0, firstNeeded - 1), retention.deletableTo(), "after event " + sequenceNr);
         }
         assertTrue(log.last().index() > 0);
     }
 
-    /** Appends, or cuts and appends, or compacts, or is replaced: never below what is committed. */
-    private static LogMutation drawn(SplittableRandom random, LogWindow log, long committed, long term) {
+    /** Returns a random append, truncation, compaction or snapshot installation that preserves committed entries. */
+    private static LogMutation randomMutation(SplittableRandom random, LogWindow log, long committed, long term) {
         int kind = random.nextInt(10);
         if (kind == 0 && committed > log.base().index()) {
             long index = random.nextLong(log.base().index() + 1, committed + 1);

@@ -24,11 +24,11 @@ import org.uitto.node.NodeHub.QuiescentGroup;
 import org.uitto.node.NodeHub.QuiescentGroups;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
-/** What a node says for thousands of groups, where frames are as small as Pekko lets them be. */
-class MessagePartsTest {
+/** Tests splitting messages for thousands of groups at Pekko's minimum frame size. */
+class MessageSplitterTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final int FRAME_BYTES = 32 * 1024;
-    private static final int ROOM_BYTES = 16 * 1024;
+    private static final int PAYLOAD_BYTES = 16 * 1024;
     private static final NodeId NODE = new NodeId("n".repeat(64));
     private static final Contact CONTACT = new Contact("h".repeat(250), 65535);
     private static final Config CONFIG = ConfigFactory.parseString(
@@ -45,7 +45,7 @@ class MessagePartsTest {
     private static void assertFits(Object message) {
         try {
             int bytes = KryoCodec.get(KIT.system()).toBytes(message).length;
-            assertTrue(bytes < ROOM_BYTES + 1024, bytes + " bytes");
+            assertTrue(bytes < PAYLOAD_BYTES + 1024, bytes + " bytes");
         } catch (java.io.NotSerializableException e) {
             throw new AssertionError(e);
         }
@@ -68,26 +68,26 @@ class MessagePartsTest {
         List<QuiescentGroup> quiescent = IntStream.range(0, 3000)
                 .mapToObj(i -> new QuiescentGroup(group(i), new Quiescent(NODE, Long.MAX_VALUE, Long.MAX_VALUE)))
                 .toList();
-        List<PeerEnvelope> said = new ArrayList<>();
-        List<QuiescentGroup> told = new ArrayList<>();
+        List<PeerEnvelope> sentEnvelopes = new ArrayList<>();
+        List<QuiescentGroup> sentGroups = new ArrayList<>();
 
         parts.forEachPart(envelopes, MessageSplitter::bytesOf, part -> {
             assertFits(new Merged(part));
-            said.addAll(part);
+            sentEnvelopes.addAll(part);
         });
         parts.forEachPart(quiescent, MessageSplitter::bytesOf, part -> {
             assertFits(new QuiescentGroups(CONTACT, CONTACT, -1, Integer.MAX_VALUE, part));
-            told.addAll(part);
+            sentGroups.addAll(part);
         });
 
-        assertEquals(envelopes, said);
-        assertEquals(quiescent, told);
+        assertEquals(envelopes, sentEnvelopes);
+        assertEquals(quiescent, sentGroups);
     }
 
     @Test
-    void asManyNamesOfGroupsAreToldAsFit() {
+    void firstPartHasAsManyGroupNamesAsFit() {
         List<GroupId> all =
-                IntStream.range(0, 3000).mapToObj(MessagePartsTest::group).toList();
+                IntStream.range(0, 3000).mapToObj(MessageSplitterTest::group).toList();
 
         List<GroupId> first = parts.firstPart(all, MessageSplitter::bytesOf);
 

@@ -9,26 +9,26 @@ import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.ConfigurationException;
 import org.junit.jupiter.api.Test;
 
-class MessageDescriptionsTest {
+class MessageSchemaPolicyTest {
     private static MessageSchemaPolicy of(String setting) {
         return new MessageSchemaPolicy(ConfigFactory.parseString("describe-messages = " + setting));
     }
 
-    private static boolean areSentOnceAgreed(MessageSchemaPolicy descriptions) {
-        descriptions.onUpgraded();
-        return descriptions.includesSchemas();
+    private static boolean includesSchemasAfterUpgrade(MessageSchemaPolicy policy) {
+        policy.onUpgraded();
+        return policy.includesSchemas();
     }
 
     @Test
-    void areSentOnceEverybodyReadsThemUnlessTheSettingsSayOtherwise() {
+    void includesSchemasAfterUpgradeUnlessConfiguredOtherwise() {
         assertFalse(of("agreed").includesSchemas());
-        assertTrue(areSentOnceAgreed(of("agreed")));
-        assertFalse(areSentOnceAgreed(of("off")));
+        assertTrue(includesSchemasAfterUpgrade(of("agreed")));
+        assertFalse(includesSchemasAfterUpgrade(of("off")));
         assertTrue(of("on").includesSchemas());
     }
 
     @Test
-    void refusesAnythingElse() {
+    void rejectsAnInvalidSetting() {
         ConfigurationException refusal = assertThrows(ConfigurationException.class, () -> of("yess"));
 
         assertEquals("uitto.kryo.describe-messages is \"yess\". Set it to agreed, on or off.", refusal.getMessage());

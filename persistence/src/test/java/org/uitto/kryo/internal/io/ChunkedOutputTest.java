@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written piece by piece is what one array would hold. */
-class PiecewiseOutputTest {
+/** Writing in chunks gives the same bytes as writing to one array. */
+class ChunkedOutputTest {
     private final ByteStringBuilder written = ByteString.createBuilder();
 
     private ChunkedOutput output(long maxBytes) {
@@ -27,7 +27,7 @@ class PiecewiseOutputTest {
         return written.result();
     }
 
-    /** Writes all kinds of values, of lengths on both sides of any piece's. */
+    /** Writes values of all kinds, both shorter and longer than a chunk. */
     private static void write(Output output, long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 2000; i++) {
@@ -59,14 +59,14 @@ class PiecewiseOutputTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void isWhatOneArrayWouldHold(long seed) {
+    void writesTheSameBytesAsOneArray(long seed) {
         Output whole = new Output(1024, -1);
         write(whole, seed);
-        ChunkedOutput pieces = output(Long.MAX_VALUE);
-        write(pieces, seed);
+        ChunkedOutput chunked = output(Long.MAX_VALUE);
+        write(chunked, seed);
 
-        assertEquals(whole.total(), pieces.total());
-        assertEquals(ByteString.fromArray(whole.toBytes()), all(pieces));
+        assertEquals(whole.total(), chunked.total());
+        assertEquals(ByteString.fromArray(whole.toBytes()), all(chunked));
     }
 
     @Test
@@ -75,7 +75,7 @@ class PiecewiseOutputTest {
     }
 
     @Test
-    void takesNoMoreThanItMay() {
+    void enforcesTheSizeLimit() {
         ChunkedOutput output = output(1_000_000);
         output.writeBytes(new byte[999_999]);
         output.writeByte(1);
@@ -85,14 +85,14 @@ class PiecewiseOutputTest {
     }
 
     @Test
-    void takesNoMoreThanItMayThoughThePieceHasRoom() {
+    void enforcesALimitSmallerThanAChunk() {
         ChunkedOutput output = output(10);
 
         assertThrows(KryoBufferOverflowException.class, () -> output.writeBytes(new byte[11]));
     }
 
     @Test
-    void noLayoutGoesBack() {
+    void rejectsSeekingBackwards() {
         ChunkedOutput output = output(10);
         output.writeInt(0);
 

@@ -10,14 +10,14 @@ import org.apache.pekko.persistence.SnapshotOffer;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 
-/** A persistent actor whose state is what it was last told; tells its client of all that becomes of its snapshots. */
-final class Keeper extends AbstractPersistentActor {
+/** A persistent actor whose state is the last string it received. It reports every snapshot result to its client. */
+final class SnapshottingActor extends AbstractPersistentActor {
     private final String persistenceId;
     private final ActorRef client;
     private String state = "";
     private @Nullable String offered;
 
-    private Keeper(String persistenceId, ActorRef client) {
+    private SnapshottingActor(String persistenceId, ActorRef client) {
         this.persistenceId = persistenceId;
         this.client = client;
     }
@@ -25,14 +25,14 @@ final class Keeper extends AbstractPersistentActor {
     /** Asks to save an object as a snapshot, at the present sequence number. */
     record Save(Object snapshot) {}
 
-    /** What the actor has become after its recovery. */
+    /** The state after recovery. */
     record Recovered(String state, Optional<String> offered) {}
 
     /** Why the actor could not recover. */
     record Failed(String reason) {}
 
     static Props props(String persistenceId, ActorRef client) {
-        return Props.create(Keeper.class, () -> new Keeper(persistenceId, client));
+        return Props.create(SnapshottingActor.class, () -> new SnapshottingActor(persistenceId, client));
     }
 
     @Override

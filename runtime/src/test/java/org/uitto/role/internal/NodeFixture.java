@@ -40,13 +40,13 @@ import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.ScriptedJournal.Script;
 
-/** Node a of a group, in virtual time, between a journal that does as told and a test that plays its peers. */
-final class NodeBench implements AutoCloseable {
+/** Runs node a of a group in virtual time on a scripted journal. The test acts as its peers. */
+final class NodeFixture implements AutoCloseable {
     static final GroupId GROUP = new GroupId("g");
     static final NodeId A = new NodeId("a");
     static final NodeId B = new NodeId("b");
     static final NodeId C = new NodeId("c");
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STEP = ELECTION_TIMEOUT.dividedBy(10);
 
@@ -55,32 +55,32 @@ final class NodeBench implements AutoCloseable {
 
     /** A message to a peer. */
     record Sent(NodeId to, long incarnation, PeerMessage message) {
-        private boolean isGreeting() {
+        private boolean isHello() {
             return message instanceof Hello || message instanceof HelloReply;
         }
     }
 
-    /** What the transport was told of quiescence; nothing when it ended. */
-    record Rest(Optional<Quiescent> quiescent, List<NodeId> followers) {}
+    /** A quiescence notice to the transport; empty when the node wakes. */
+    record QuiescenceNotice(Optional<Quiescent> quiescent, List<NodeId> followers) {}
 
     final Script journal;
     final ActorTestKit kit;
     final ManualScheduler time;
     final TestProbe<Sent> peers;
-    final TestProbe<Sent> greetings;
+    final TestProbe<Sent> hellos;
     final TestProbe<RaftNotice> stateMachine;
-    final TestProbe<Rest> rests;
+    final TestProbe<QuiescenceNotice> quiescenceNotices;
     final AtomicReference<String> halted = new AtomicReference<>("");
 
     /** The group that the node named in its last message to each peer. */
-    final Map<NodeId, SenderInfo> toldTo = new ConcurrentHashMap<>();
+    final Map<NodeId, SenderInfo> lastSenderInfo = new ConcurrentHashMap<>();
 
     private final List<NodeId> voters;
     private final AtomicLong nowNanos = new AtomicLong();
     private Duration quiesceAfter = Duration.ZERO;
     private ActorRef<RaftInput> node;
 
-    NodeBench(NodeId... voters) {
+    NodeFixture(NodeId... voters) {
         String name = "bench-" + BENCHES.incrementAndGet();
         this.journal = ScriptedJournal.of(name);
         this.kit = ActorTestKit.create(ConfigFactory.parseString("scripted { class = \""
@@ -93,21 +93,21 @@ final class NodeBench implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
         this.time = ManualScheduler.of(kit.system());
         this.peers = kit.createTestProbe();
-        this.greetings = kit.createTestProbe();
+        this.hellos = kit.createTestProbe();
         this.stateMachine = kit.createTestProbe();
-        this.rests = kit.createTestProbe();
+        this.quiescenceNotices = kit.createTestProbe();
         this.voters = List.of(voters);
         this.node = kit.system().deadLetters();
     }
 
     /** Becomes quiescent after so long. */
-    NodeBench quiescingAfter(Duration duration) {
+    NodeFixture quiescingAfter(Duration duration) {
         quiesceAfter = duration;
         return this;
     }
 
     /** Starts the node on what the journal holds. */
-    NodeBench start() {
+    NodeFixture start() {
         RaftSettings settings = new RaftSettings(
                         Duration.ofSeconds(1),
                         ELECTION_TIMEOUT,
@@ -120,7 +120,7 @@ final class NodeBench implements AutoCloseable {
                         64,
                         32)
                 .withQuiesceAfter(quiesceAfter);
-        RaftSetup participation = new RaftSetup(
+        RaftSetup setup = new RaftSetup(
                 GROUP,
                 A,
                 "",
@@ -129,19 +129,21 @@ final class NodeBench implements AutoCloseable {
                 new PeerTransport() {
                     @Override
                     public void send(NodeId to, RaftInput.PeerEnvelope envelope) {
-                        toldTo.put(to, envelope.allegiance());
+                        lastSenderInfo.put(to, envelope.allegiance());
                         Sent sent = new Sent(to, envelope.start().incarnation(), envelope.message());
-                        (sent.isGreeting() ? greetings : peers).getRef().tell(sent);
+                        (sent.isHello() ? hellos : peers).getRef().tell(sent);
                     }
 
                     @Override
                     public void quiesce(Quiescent quiescent, SortedSet<NodeId> followers, ActorRef<RaftInput> raft) {
-                        rests.getRef().tell(new Rest(Optional.of(quiescent), List.copyOf(followers)));
+                        quiescenceNotices
+                                .getRef()
+                                .tell(new QuiescenceNotice(Optional.of(quiescent), List.copyOf(followers)));
                     }
 
                     @Override
                     public void wake() {
-                        rests.getRef().tell(new Rest(Optional.empty(), List.of()));
+                        quiescenceNotices.getRef().tell(new QuiescenceNotice(Optional.empty(), List.of()));
                     }
 
                     @Override
@@ -164,12 +166,12 @@ final class NodeBench implements AutoCloseable {
                     }
                 },
                 index -> true);
-        node = kit.spawn(participation.behavior());
+        node = kit.spawn(setup.behavior());
         return this;
     }
 
-    /** Holds what an earlier start wrote, on a storage that counts. */
-    NodeBench presuming(LogMutation... mutations) {
+    /** Fills the journal with {@code mutations} of an earlier incarnation, on an admitted storage. */
+    NodeFixture withStored(LogMutation... mutations) {
         List<LogMutation> written = new ArrayList<>(List.of(mutations));
         written.add(new StorageSaved(StorageRecord.initial(storageOf(A))
                 .withAdmission(StorageRecord.Admission.FIRST)
@@ -183,8 +185,8 @@ final class NodeBench implements AutoCloseable {
         return new StorageId(node.value().hashCode());
     }
 
-    NodeBench recovered() {
-        stateMachine.expectMessageClass(RaftNotice.LogRecovered.class, PATIENCE);
+    NodeFixture recovered() {
+        stateMachine.expectMessageClass(RaftNotice.LogRecovered.class, TIMEOUT);
         return this;
     }
 
@@ -201,29 +203,29 @@ final class NodeBench implements AutoCloseable {
         return new NodeIncarnation(storageOf(peer), incarnation, (int) incarnation);
     }
 
-    void hear(long incarnation, PeerMessage message) {
+    void receive(long incarnation, PeerMessage message) {
         node.tell(new PeerEnvelope(GROUP, startOf(message.from(), incarnation), "", message));
     }
 
     /** Delivers {@code message} from a node of {@code group}. */
-    void hear(PeerMessage message, GroupIdentity group) {
+    void receive(PeerMessage message, GroupIdentity group) {
         node.tell(new PeerEnvelope(
                 GROUP, startOf(message.from(), 1), "", message, SenderInfo.declaring(Optional.of(group))));
     }
 
-    /** How the node stands when it has handled all that it was told before. */
+    /** Returns the node's status after it has handled all earlier messages. */
     GroupStatus status() {
         TestProbe<GroupStatus> asker = kit.createTestProbe();
         node.tell(new GetStatus(asker.getRef()));
-        return asker.receiveMessage(PATIENCE);
+        return asker.receiveMessage(TIMEOUT);
     }
 
-    /** Lets so much time pass that a node without a leader stands for election. */
+    /** Advances time past the election timeout. */
     void electionTimeout() {
         pass(ELECTION_TIMEOUT.plusMillis(1));
     }
 
-    /** In small steps, so that the node is punctual: one that is late gives the others time. */
+    /** Advances time in small steps, because a node that detects a pause extends its timeouts. */
     void pass(Duration duration) {
         status();
         Duration left = duration;
@@ -237,36 +239,36 @@ final class NodeBench implements AutoCloseable {
     }
 
     Sent sent() {
-        return peers.receiveMessage(PATIENCE);
+        return peers.receiveMessage(TIMEOUT);
     }
 
     <T extends PeerMessage> T sent(Class<T> type) {
         return type.cast(sent().message());
     }
 
-    /** The node has said nothing to anybody. */
-    void assertSilence() {
+    /** Asserts that the node has sent no message. */
+    void assertNothingSent() {
         status();
         peers.expectNoMessage(MOMENT);
     }
 
     void awaitCommitted(long index) {
-        peers.awaitAssert(PATIENCE, () -> {
+        peers.awaitAssert(TIMEOUT, () -> {
             assertEquals(index, status().commitIndex());
             return Optional.empty();
         });
     }
 
-    /** The journal goes by real time, and the others may have committed what it has yet to store. */
+    /** Waits for the journal, which runs in real time: the peers may commit an entry before it is stored locally. */
     void awaitDurable(long index) {
-        peers.awaitAssert(PATIENCE, () -> {
+        peers.awaitAssert(TIMEOUT, () -> {
             assertEquals(index, status().log().durableIndex());
             return Optional.empty();
         });
     }
 
     void awaitHeldWrites(int count) {
-        peers.awaitAssert(PATIENCE, () -> {
+        peers.awaitAssert(TIMEOUT, () -> {
             assertEquals(count, journal.heldCount());
             return Optional.empty();
         });

@@ -16,8 +16,8 @@ import org.uitto.node.NodeHub.QuiescentGroup;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Wake;
 
-/** One node's quiescent groups: who is told, who is expected, and who is woken. */
-class QuiescenceTest {
+/** Tests the keep-alives and timeouts of one node's quiescent groups. */
+class QuiescenceTrackerTest {
     private static final Contact B = new Contact("b", 1);
     private static final Contact C = new Contact("c", 1);
     private static final long SILENCE = 100;
@@ -33,59 +33,59 @@ class QuiescenceTest {
         assertEquals(Collections.nCopies(times, Wake.INSTANCE), raft.getAllReceived());
     }
 
-    /** What is told, one line for each message. */
-    private List<String> told() {
-        List<String> told = new ArrayList<>();
+    /** Returns the keep-alives that are sent, one line per message. */
+    private List<String> keepAlives() {
+        List<String> keepAlives = new ArrayList<>();
         quiescence.sendKeepAlives(new QuiescenceTracker.KeepAliveSender() {
             @Override
             public void list(Contact to, long version, List<QuiescentGroup> groups) {
-                told.add(to + " " + version + " "
+                keepAlives.add(to + " " + version + " "
                         + groups.stream().map(QuiescentGroup::group).toList());
             }
 
             @Override
             public void sendVersion(Contact to, long version) {
-                told.add(to + " " + version);
+                keepAlives.add(to + " " + version);
             }
         });
-        return told;
+        return keepAlives;
     }
 
-    private List<QuiescentGroup> others() {
-        List<QuiescentGroup> others = new ArrayList<>();
-        quiescence.forEachMismatch(B, others::add);
-        return others;
+    private List<QuiescentGroup> mismatches() {
+        List<QuiescentGroup> mismatches = new ArrayList<>();
+        quiescence.forEachMismatch(B, mismatches::add);
+        return mismatches;
     }
 
     @Test
-    void tellsEachFollowerOfTheGroupsThatItFollows() {
+    void sendsEachFollowerTheListOfItsGroups() {
         quiescence.addLed(group("one", 1), List.of(B, C), raft.getRef(), 0);
         quiescence.addLed(group("two", 4), List.of(C), raft.getRef(), 0);
-        assertEquals(List.of("b:1 1001 [one]", "c:1 1003 [one, two]"), told());
+        assertEquals(List.of("b:1 1001 [one]", "c:1 1003 [one, two]"), keepAlives());
 
         quiescence.remove(new GroupId("one"));
-        assertEquals(List.of("c:1 1005 [two]"), told());
+        assertEquals(List.of("c:1 1005 [two]"), keepAlives());
         quiescence.remove(new GroupId("two"));
-        assertEquals(List.of(), told());
+        assertEquals(List.of(), keepAlives());
         assertTrue(quiescence.isEmpty());
     }
 
     @Test
-    void tellsAListUntilItIsKnownAndThenItsVersion() {
+    void sendsTheListUntilAcknowledgedThenOnlyItsVersion() {
         quiescence.addLed(group("one", 1), List.of(B), raft.getRef(), 0);
-        assertEquals(List.of("b:1 1001 [one]"), told());
+        assertEquals(List.of("b:1 1001 [one]"), keepAlives());
         quiescence.onAck(B, 1001, true, List.of(), 1);
-        assertEquals(List.of("b:1 1001"), told());
+        assertEquals(List.of("b:1 1001"), keepAlives());
 
         quiescence.onAck(B, 1001, false, List.of(), 2);
-        assertEquals(List.of("b:1 1001 [one]"), told(), "it has started anew");
+        assertEquals(List.of("b:1 1001 [one]"), keepAlives(), "it has restarted");
         quiescence.addLed(group("two", 1), List.of(B), raft.getRef(), 3);
         quiescence.onAck(B, 1001, true, List.of(), 4);
-        assertEquals(List.of("b:1 1002 [one, two]"), told(), "the list of old is known, this is not");
+        assertEquals(List.of("b:1 1002 [one, two]"), keepAlives(), "only the earlier list is acknowledged");
     }
 
     @Test
-    void wakesALeaderOfWhoseFollowersOneDoesNotAnswer() {
+    void wakesALeaderWhenOneFollowerTimesOut() {
         quiescence.addLed(group("one", 1), List.of(B, C), raft.getRef(), 1000);
         quiescence.onAck(B, 1001, true, List.of(), 1000 + SILENCE);
         quiescence.onAck(C, 1002, true, List.of(), 1001);
@@ -97,7 +97,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void anAnswerFromBeforeCountsForNothingAndItsLackEither() {
+    void timeoutStartsWhenTheGroupIsAdded() {
         quiescence.onAck(B, 1, true, List.of(), 10);
         quiescence.addLed(group("one", 1), List.of(B), raft.getRef(), 1000);
 
@@ -119,18 +119,18 @@ class QuiescenceTest {
     }
 
     @Test
-    void wakesAFollowerThatIsToldNothing() {
+    void wakesAFollowerWithoutKeepAlives() {
         assertTrue(quiescence.onListPart(B, 5, 1, List.of(group("one", 1)), 0));
         quiescence.addFollowed(group("one", 1), raft.getRef(), 0);
 
         assertTrue(quiescence.onVersion(B, 5, SILENCE - 1));
-        assertEquals(List.of(), others());
+        assertEquals(List.of(), mismatches());
         quiescence.wakeTimedOut(SILENCE + SILENCE - 2);
         assertWoken(0);
         quiescence.wakeTimedOut(SILENCE + SILENCE - 1);
         assertWoken(1);
         assertTrue(quiescence.isEmpty());
-        assertFalse(quiescence.onVersion(B, 5, SILENCE * 2), "who was silent for so long tells all anew");
+        assertFalse(quiescence.onVersion(B, 5, SILENCE * 2), "after a timeout the whole list must be resent");
     }
 
     @Test
@@ -158,13 +158,13 @@ class QuiescenceTest {
     }
 
     @Test
-    void handsOnWhatDoesNotRestSoHere() {
+    void reportsGroupsWhoseLocalStateDiffers() {
         quiescence.addFollowed(group("one", 1), raft.getRef(), 0);
 
         quiescence.onListPart(B, 5, 2, List.of(group("one", 2), group("two", 1)), 50);
 
-        assertEquals(List.of(group("one", 2), group("two", 1)), others());
+        assertEquals(List.of(group("one", 2), group("two", 1)), mismatches());
         quiescence.wakeTimedOut(SILENCE);
-        assertWoken(1); // The leader of another term is not the one that it waits for.
+        assertWoken(1); // A keep-alive for another term does not reset the timeout.
     }
 }

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.EntryMetadata;
 
-/** Remarks: their bytes, which are part of the durable format, and what is passed over. */
-class RemarksTest {
+/** Tests the encoding of entry metadata, which is part of the durable format, and the handling of unknown tags. */
+class EntryMetadataTest {
     private static final HexFormat HEX = HexFormat.of();
 
     private static EntryMetadata read(String hex) {
@@ -21,37 +21,37 @@ class RemarksTest {
     }
 
     @Test
-    void noRemarkTakesNoBytes() {
+    void emptyMetadataTakesNoBytes() {
         assertEquals(0, EntryMetadata.NONE.toBytes().length);
         assertEquals(Optional.empty(), read("").get(EntryMetadata.CLASS_SCHEMAS));
     }
 
     @Test
-    void eachRemarkHasItsTagAndItsLength() {
-        EntryMetadata remarks = EntryMetadata.NONE
+    void encodesEachItemWithTagAndLength() {
+        EntryMetadata metadata = EntryMetadata.NONE
                 .with(3, new byte[] {7, 8})
                 .with(2, new byte[] {1})
                 .with(1, new byte[0])
                 .with(2, new byte[] {9});
 
-        assertEquals("0100000000" + "020000000109" + "03000000020708", HEX.formatHex(remarks.toBytes()));
+        assertEquals("0100000000" + "020000000109" + "03000000020708", HEX.formatHex(metadata.toBytes()));
     }
 
     @Test
-    void remarksOfUnknownTagsArePassedOverAndKept() {
+    void preservesUnknownTags() {
         String written = "020000000109" + "ff00000003010203";
 
-        EntryMetadata remarks = read(written);
+        EntryMetadata metadata = read(written);
 
         assertArrayEquals(
-                new byte[] {9}, remarks.get(EntryMetadata.CLASS_SCHEMAS).orElseThrow());
-        assertEquals(Optional.empty(), remarks.get(EntryMetadata.GROUP_IDENTITY));
-        assertEquals(written, HEX.formatHex(remarks.toBytes()));
+                new byte[] {9}, metadata.get(EntryMetadata.CLASS_SCHEMAS).orElseThrow());
+        assertEquals(Optional.empty(), metadata.get(EntryMetadata.GROUP_IDENTITY));
+        assertEquals(written, HEX.formatHex(metadata.toBytes()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"02", "02000000", "020000000209", "02ffffffff09", "00000000010a", "027fffffff09"})
-    void whatIsNoRemarkIsRefused(String hex) {
+    void rejectsMalformedMetadata(String hex) {
         assertThrows(IllegalArgumentException.class, () -> read(hex));
     }
 

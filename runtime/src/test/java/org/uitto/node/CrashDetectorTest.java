@@ -13,11 +13,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-class CrashWatchTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+class CrashDetectorTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final ActorTestKit KIT = ActorTestKit.create();
 
-    private final TestProbe<String> told = KIT.createTestProbe();
+    private final TestProbe<String> notices = KIT.createTestProbe();
 
     @AfterAll
     static void shutDown() {
@@ -26,7 +26,7 @@ class CrashWatchTest {
 
     private void watch(ServerSocket node) {
         Contact contact = new Contact("127.0.0.1", node.getLocalPort());
-        KIT.spawn(CrashDetector.create(contact, () -> told.getRef().tell("crashed")));
+        KIT.spawn(CrashDetector.create(contact, () -> notices.getRef().tell("crashed")));
     }
 
     private static ServerSocket node() throws IOException {
@@ -34,7 +34,7 @@ class CrashWatchTest {
     }
 
     @Test
-    void aProcessThatIsGoneIsNoticedByItsConnection() throws IOException {
+    void detectsACrashByTheClosedConnection() throws IOException {
         ServerSocket node = node();
         watch(node);
         Socket connection = node.accept();
@@ -42,36 +42,36 @@ class CrashWatchTest {
         node.close();
         connection.close();
 
-        assertEquals("crashed", told.receiveMessage(PATIENCE));
+        assertEquals("crashed", notices.receiveMessage(TIMEOUT));
     }
 
     @Test
-    void aConnectionThatBreaksProvesNothingWhileAnotherIsTaken() throws IOException {
+    void brokenConnectionIsNoCrashIfReconnectSucceeds() throws IOException {
         try (ServerSocket node = node()) {
             watch(node);
             for (int i = 0; i < 3; i++) {
                 node.accept().close();
             }
             try (Socket kept = node.accept()) {
-                told.expectNoMessage(Duration.ofMillis(100));
+                notices.expectNoMessage(Duration.ofMillis(100));
                 assertEquals(-1, closed(kept));
             }
         }
-        assertEquals("crashed", told.receiveMessage(PATIENCE));
+        assertEquals("crashed", notices.receiveMessage(TIMEOUT));
     }
 
     @Test
-    void aNodeThatHasNeverTakenAConnectionIsNotTakenForCrashed() throws IOException {
+    void neverReachableNodeIsNotReportedAsCrashed() throws IOException {
         ServerSocket firewall = node();
         firewall.close();
 
         watch(firewall);
 
-        told.expectNoMessage(Duration.ofMillis(300));
+        notices.expectNoMessage(Duration.ofMillis(300));
     }
 
     @Test
-    void whoClosesEachConnectionIsAskedEverMoreSeldom() throws IOException {
+    void backsOffWhenEveryConnectionIsClosed() throws IOException {
         try (ServerSocket node = node()) {
             watch(node);
             long beganNanos = System.nanoTime();
@@ -84,7 +84,7 @@ class CrashWatchTest {
         }
     }
 
-    /** What a connection gives that its other end is done with. */
+    /** Shuts down the output and reads once; returns -1 when the peer closes the connection. */
     private static int closed(Socket connection) throws IOException {
         connection.shutdownOutput();
         return connection.getInputStream().read();

@@ -16,8 +16,8 @@ import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.SnapshotNotice.Unreadable;
 import org.uitto.log.store.SnapshotStorage.Load;
 
-/** What becomes of a snapshot in the embedded store when a file of it is damaged or gone. */
-class DamagedSnapshotFileTest {
+/** Tests loading a snapshot from the embedded store when one of its files is corrupt or missing. */
+class CorruptSnapshotFileTest {
     private static SnapshotNodes nodes(Path folder) {
         return new SnapshotNodes(ConfigFactory.parseMap(Map.of(
                         SnapshotStorage.STORE_SETTING,
@@ -54,8 +54,8 @@ class DamagedSnapshotFileTest {
     }
 
     @Test
-    @DisplayName("H16 a flipped bit is told as damage, with the file")
-    void aFlippedBitIsToldAsDamage(@TempDir Path folder) throws IOException {
+    @DisplayName("H16 a flipped bit is reported as corruption, with the file name")
+    void reportsAFlippedBitAsCorruption(@TempDir Path folder) throws IOException {
         StoredSnapshot kept = kept(folder);
         Path file = largestFile(folder);
         byte[] bytes = Files.readAllBytes(file);
@@ -70,8 +70,8 @@ class DamagedSnapshotFileTest {
     }
 
     @Test
-    @DisplayName("H16 a missing file is told as damage")
-    void aMissingFileIsToldAsDamage(@TempDir Path folder) throws IOException {
+    @DisplayName("H16 a missing file is reported as corruption")
+    void reportsAMissingFileAsCorruption(@TempDir Path folder) throws IOException {
         StoredSnapshot kept = kept(folder);
         Files.delete(largestFile(folder));
 

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.kryo.KryoLimits;
 
-/** What is read piece by piece is what one array would give. */
-class PiecewiseInputTest {
-    /** Writes a value of any kind, and returns what checks that it is read. */
+/** Reading in chunks gives the same values as reading from one array. */
+class ChunkedInputTest {
+    /** Writes a random value, and returns an assertion that reads it back. */
     private static Consumer<Input> writeAny(Output output, Random random) {
         long number = random.nextLong() >> random.nextInt(64);
         byte[] bytes = new byte[random.nextInt(1 << random.nextInt(12))];
@@ -63,7 +63,7 @@ class PiecewiseInputTest {
 
     @ParameterizedTest
     @ValueSource(ints = {16, 17, 100, 1000, 4096, 1 << 20})
-    void isWhatWasWritten(int pieceBytes) {
+    void readsBackWhatWasWritten(int chunkBytes) {
         for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);
             Output output = new Output(1024, -1);
@@ -73,7 +73,7 @@ class PiecewiseInputTest {
             }
             int lengthBytes = output.position();
             output.writeString("what follows in the stream");
-            ChunkedInput input = new ChunkedInput(new ByteArrayInputStream(output.toBytes()), lengthBytes, pieceBytes);
+            ChunkedInput input = new ChunkedInput(new ByteArrayInputStream(output.toBytes()), lengthBytes, chunkBytes);
 
             checks.forEach(check -> check.accept(input));
 
@@ -84,7 +84,7 @@ class PiecewiseInputTest {
     }
 
     @Test
-    void aLayoutThatLooksIntoTheArrayFindsAllThatIsLeft() {
+    void directBufferAccessSeesAllRemainingBytes() {
         byte[] bytes = new byte[1000];
         new Random(1).nextBytes(bytes);
         ChunkedInput input = new ChunkedInput(new ByteArrayInputStream(bytes), bytes.length, 16);
@@ -101,7 +101,7 @@ class PiecewiseInputTest {
     }
 
     @Test
-    void suchALayoutIsToldWhatToDoIfNoArrayCanHoldThat() {
+    void directBufferAccessFailsWithAdviceIfInputIsTooLarge() {
         ChunkedInput input = new ChunkedInput(InputStream.nullInputStream(), 3L << 30);
 
         KryoException refusal = assertThrows(KryoException.class, input::limit);
@@ -111,7 +111,7 @@ class PiecewiseInputTest {
     }
 
     @Test
-    void aStreamThatGivesOutIsNoFaultOfTheBytes() {
+    void distinguishesAStreamFailureFromInvalidBytes() {
         ChunkedInput cut = new ChunkedInput(new ByteArrayInputStream(new byte[50]), 100);
         ChunkedInput whole = new ChunkedInput(new ByteArrayInputStream(new byte[50]), 50);
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is proposed for a class without an id does what it says. */
-final class AdviceTest extends CodecTest {
+/** The registration that is suggested for a class without an id works. */
+final class RegistrationHintsTest extends CodecTest {
     private static final Pattern LINE = Pattern.compile("uitto\\.kryo\\.registrations \\{ .* }");
 
     record Delivery(URI to, Optional<Parcel> parcel, Map<String, List<Parcel[]>> more) {}
@@ -91,7 +91,7 @@ final class AdviceTest extends CodecTest {
     }
 
     @Test
-    void allThatATypeNeedsIsProposedAtOnce() {
+    void proposesAllMissingRegistrationsAtOnce() {
         String missing = codec.missingRegistrations(List.of(Delivery.class)).orElseThrow();
 
         ActorSystem<Object> next = startSystem(line(missing).orElseThrow());
@@ -108,7 +108,7 @@ final class AdviceTest extends CodecTest {
     }
 
     @Test
-    void whatOnlyValuesTellIsNotMissed() {
+    void ignoresTypesKnownOnlyAtRuntime() {
         record Open(Object any, Number number, List<?> list, AtomicLong inner) {}
 
         assertEquals(

@@ -11,12 +11,12 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Payloads;
 
-/** Where a group goes on that has begun with the log of another. */
-class TransplantTest {
+/** Tests the terms and indexes of a group that starts from the log of another. */
+class LogRewriterTest {
     private static final byte[] EVENT = {1};
 
     @Test
-    void whatTheFormerGroupMayHaveGivenOutIsLeftOut() {
+    void skipsTermsAndIndexesTheFormerGroupMayHaveUsed() {
         LogWindow log = new LogWindow();
         EntryBatch before = new EntryBatch(new LogPosition(2, 1), Payloads.single(EntryKind.EVENTS, EVENT));
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(before)));
@@ -35,7 +35,7 @@ class TransplantTest {
     }
 
     @Test
-    void asMuchIsLeftOutAsThereWasWithinBounds() {
+    void skipsAsManyIndexesAsTheLogHasWithinBounds() {
         assertEquals(10_000, LogRewriter.indexesToSkip(new LogPosition(1, 3)));
         assertEquals(70_000, LogRewriter.indexesToSkip(new LogPosition(1, 70_000)));
         assertEquals(1_000_000, LogRewriter.indexesToSkip(new LogPosition(1, 1L << 40)));

@@ -10,7 +10,7 @@ import org.uitto.laboratory.chaos.ClusterObserver.NodeState;
 import org.uitto.laboratory.chaos.ClusterObserver.Observation;
 import org.uitto.laboratory.chaos.TimeBuckets.Bucket;
 import org.uitto.laboratory.nemesis.Nemesis;
-import org.uitto.laboratory.nemesis.Nemesis.Requirement;
+import org.uitto.laboratory.nemesis.Nemesis.Need;
 
 /**
  * Renders a run as SVG: faults, node states, throughput and latency on a common time axis. Colors come from the page's
@@ -274,15 +274,15 @@ final class Timeline {
 
     /** Returns the category of a fault, which determines its color. */
     static String family(Nemesis nemesis) {
-        return FAMILIES.getOrDefault(nemesis.requirements().iterator().next(), "process");
+        return FAMILIES.getOrDefault(nemesis.needs().iterator().next(), "process");
     }
 
-    private static final Map<Requirement, String> FAMILIES = Map.of(
-            Requirement.NOTHING, "process",
-            Requirement.NAMESPACES, "network",
-            Requirement.PACKET_QUEUE, "network",
-            Requirement.DISK_IMAGES, "disk",
-            Requirement.SYNC_LIBRARY, "disk");
+    private static final Map<Need, String> FAMILIES = Map.of(
+            Need.NOTHING, "process",
+            Need.NAMESPACES, "network",
+            Need.PACKET_QUEUE, "network",
+            Need.DISK_IMAGES, "disk",
+            Need.SYNC_LIBRARY, "disk");
 
     /** Formats a duration in seconds. */
     static String seconds(long nanos) {

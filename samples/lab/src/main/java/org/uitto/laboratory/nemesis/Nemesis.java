@@ -6,38 +6,38 @@ import java.util.Set;
 /** A kind of fault. */
 public enum Nemesis {
     /** Processes are killed. */
-    KILL("kill -9", Requirement.NOTHING),
+    KILL("kill -9", Need.NOTHING),
     /** Processes are paused and later resumed. */
-    PAUSE("SIGSTOP, later SIGCONT", Requirement.NOTHING),
+    PAUSE("SIGSTOP, later SIGCONT", Need.NOTHING),
     /** All nodes are stopped gracefully and restarted, one at a time. */
-    ROLLING_RESTART("SIGTERM and restart, one node at a time", Requirement.NOTHING),
+    ROLLING_RESTART("SIGTERM and restart, one node at a time", Need.NOTHING),
     /** A node loses its disk. */
-    WIPE("kill -9, then a restart with all data deleted", Requirement.NOTHING),
+    WIPE("kill -9, then a restart with all data deleted", Need.NOTHING),
     /** A node restarts with an old copy of its data. */
-    ROLLBACK("kill -9, then a restart with an older copy of the data", Requirement.NOTHING),
+    ROLLBACK("kill -9, then a restart with an older copy of the data", Need.NOTHING),
     /** A node leaves the groups and rejoins later, possibly with an empty disk. */
-    MEMBERS("a node leaves the groups and rejoins, with or without its data", Requirement.NOTHING),
+    MEMBERS("a node leaves the groups and rejoins, with or without its data", Need.NOTHING),
     /** A network partition into two sides. */
-    PARTITION("two sides cut off from each other", Requirement.NAMESPACES),
+    PARTITION("two sides cut off from each other", Need.NAMESPACES),
     /** A partial partition: two sides, and one node that reaches both. */
-    BRIDGE("two sides cut off from each other, and one node that reaches both", Requirement.NAMESPACES),
+    BRIDGE("two sides cut off from each other, and one node that reaches both", Need.NAMESPACES),
     /** An asymmetric partition: a node's outgoing or incoming packets are lost. */
-    ONE_WAY("a node's outgoing or incoming packets are lost", Requirement.NAMESPACES),
+    ONE_WAY("a node's outgoing or incoming packets are lost", Need.NAMESPACES),
     /** Packets are delayed and reordered. */
-    SLOW_LINK("packets are delayed by a random time of tens of milliseconds", Requirement.PACKET_QUEUE),
+    SLOW_LINK("packets are delayed by a random time of tens of milliseconds", Need.PACKET_QUEUE),
     /** Packets are dropped at random. */
-    LOSSY_LINK("packets are dropped at random", Requirement.PACKET_QUEUE),
+    LOSSY_LINK("packets are dropped at random", Need.PACKET_QUEUE),
     /** A disk is full. */
-    FULL_DISK("a node's disk is full", Requirement.DISK_IMAGES),
+    FULL_DISK("a node's disk is full", Need.DISK_IMAGES),
     /** Data that was not fsynced is lost. */
-    POWER_LOSS("power loss: data that was not fsynced is lost", Requirement.DISK_IMAGES),
+    POWER_LOSS("power loss: data that was not fsynced is lost", Need.DISK_IMAGES),
     /** An fsync fails. */
-    FAILING_FSYNC("fsync fails with EIO", Requirement.SYNC_LIBRARY),
+    FAILING_FSYNC("fsync fails with EIO", Need.SYNC_LIBRARY),
     /** An fsync is slow. */
-    SLOW_FSYNC("fsync takes up to seconds", Requirement.SYNC_LIBRARY);
+    SLOW_FSYNC("fsync takes up to seconds", Need.SYNC_LIBRARY);
 
     /** A capability of the machine that a fault requires. */
-    public enum Requirement {
+    public enum Need {
         /** Signals and files are enough. */
         NOTHING,
         /** Network namespaces with their own addresses and packet filters. */
@@ -51,9 +51,9 @@ public enum Nemesis {
     }
 
     private final String description;
-    private final Requirement requirement;
+    private final Need requirement;
 
-    Nemesis(String description, Requirement requirement) {
+    Nemesis(String description, Need requirement) {
         this.description = description;
         this.requirement = requirement;
     }
@@ -64,10 +64,8 @@ public enum Nemesis {
     }
 
     /** Returns the required capabilities. */
-    public Set<Requirement> requirements() {
-        return requirement == Requirement.PACKET_QUEUE
-                ? Set.of(Requirement.NAMESPACES, Requirement.PACKET_QUEUE)
-                : Set.of(requirement);
+    public Set<Need> needs() {
+        return requirement == Need.PACKET_QUEUE ? Set.of(Need.NAMESPACES, Need.PACKET_QUEUE) : Set.of(requirement);
     }
 
     /** Returns the name used on the command line and in reports, such as {@code slow-link}. */

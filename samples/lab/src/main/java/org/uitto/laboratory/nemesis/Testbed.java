@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.Placement;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.nemesis.Nemesis.Requirement;
+import org.uitto.laboratory.nemesis.Nemesis.Need;
 
 /**
  * A cluster of node processes with fault injection. Unsupported faults are detected when it is created, see
@@ -72,7 +72,7 @@ public final class Testbed implements AutoCloseable {
 
     /** Returns the reason if this machine does not support {@code nemesis}. */
     public Optional<String> missing(Nemesis nemesis) {
-        return nemesis.requirements().stream()
+        return nemesis.needs().stream()
                 .filter(environment.missing::containsKey)
                 .sorted()
                 .findFirst()
@@ -266,7 +266,7 @@ public final class Testbed implements AutoCloseable {
     /** The nodes' placement, and the resources prepared for their faults. */
     private static final class FaultEnvironment implements Placement {
         private final List<String> nodes;
-        private final Map<Requirement, String> missing = new EnumMap<>(Requirement.class);
+        private final Map<Need, String> missing = new EnumMap<>(Need.class);
         private Optional<Path> folder = Optional.empty();
         private Optional<Namespaces> namespaces = Optional.empty();
         private Optional<DiskImages> disks = Optional.empty();
@@ -279,23 +279,23 @@ public final class Testbed implements AutoCloseable {
         /** Prepares the supported requirements of {@code nemeses}, before the cluster is created. */
         synchronized void prepare(Set<Nemesis> nemeses) throws IOException {
             folder = Optional.of(Files.createTempDirectory("uitto-faults-"));
-            if (need(nemeses, Requirement.NAMESPACES)) {
-                attempt(Requirement.NAMESPACES, () -> namespaces = Optional.of(Namespaces.open(nodes)));
+            if (need(nemeses, Need.NAMESPACES)) {
+                attempt(Need.NAMESPACES, () -> namespaces = Optional.of(Namespaces.open(nodes)));
             }
-            if (need(nemeses, Requirement.PACKET_QUEUE) && namespaces.isPresent()) {
-                attempt(Requirement.PACKET_QUEUE, () -> namespaces().prepareQueues(folder()));
+            if (need(nemeses, Need.PACKET_QUEUE) && namespaces.isPresent()) {
+                attempt(Need.PACKET_QUEUE, () -> namespaces().prepareQueues(folder()));
             }
-            if (need(nemeses, Requirement.SYNC_LIBRARY)) {
-                attempt(Requirement.SYNC_LIBRARY, () -> syncs = Optional.of(SyncLibrary.compile(folder())));
+            if (need(nemeses, Need.SYNC_LIBRARY)) {
+                attempt(Need.SYNC_LIBRARY, () -> syncs = Optional.of(SyncLibrary.compile(folder())));
             }
         }
 
         /** Gives each node its own disk, if that is required and supported. */
         synchronized void mount(Set<Nemesis> nemeses, LocalCluster cluster) {
-            if (need(nemeses, Requirement.DISK_IMAGES)) {
+            if (need(nemeses, Need.DISK_IMAGES)) {
                 DiskImages images = new DiskImages(folder());
                 disks = Optional.of(images);
-                attempt(Requirement.DISK_IMAGES, () -> {
+                attempt(Need.DISK_IMAGES, () -> {
                     for (String node : nodes) {
                         images.mount(node, cluster.dataOf(node));
                     }
@@ -303,11 +303,11 @@ public final class Testbed implements AutoCloseable {
             }
         }
 
-        private static boolean need(Set<Nemesis> nemeses, Requirement need) {
-            return nemeses.stream().anyMatch(nemesis -> nemesis.requirements().contains(need));
+        private static boolean need(Set<Nemesis> nemeses, Need need) {
+            return nemeses.stream().anyMatch(nemesis -> nemesis.needs().contains(need));
         }
 
-        private void attempt(Requirement need, Attempt attempt) {
+        private void attempt(Need need, Attempt attempt) {
             try {
                 attempt.run();
             } catch (Unavailable e) {

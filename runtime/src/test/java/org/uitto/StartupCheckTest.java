@@ -17,8 +17,8 @@ class StartupCheckTest {
                     uitto.snapshot-store.io-dispatcher = ""           | there is no dispatcher ""
                     uitto.journal.replay-dispatcher = nobody          | there is no dispatcher "nobody"
                     uitto.remoting.max-connections = 0                | 0 must be 1 or more
-                    uitto.remoting.first-message-within = 0 s         | must be longer than nothing
-                    uitto.metrics.interval = 0 s                      | must be longer than nothing
+                    uitto.remoting.first-message-within = 0 s         | must be a positive duration
+                    uitto.metrics.interval = 0 s                      | must be a positive duration
                     """)
     void rejectsUnusableSettings(String setting, String reason) {
         ActorSystem<Void> system = ActorSystem.create(

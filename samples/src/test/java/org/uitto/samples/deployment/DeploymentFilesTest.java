@@ -33,20 +33,23 @@ import org.uitto.samples.docs.Block;
 import org.uitto.settings.SettingsReview;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** The files that run nodes as services, in containers and in pods suit each other, the settings, and what the build makes. */
+/**
+ * The systemd unit, the Containerfile and the Kubernetes manifest are consistent with each other, with the settings and
+ * with the build.
+ */
 class DeploymentFilesTest {
     private static final Path SERVICE = Path.of("../config/uitto.service");
 
-    /** Listens anywhere, and on loopback only. */
+    /** Binds to a free loopback port. */
     private static final Config ANY_PORT =
             ConfigFactory.parseString("pekko.remote.artery.bind { hostname = \"127.0.0.1\", port = 0 }");
 
     private final Manifest manifest = Manifest.read();
     private final Containerfile image = Containerfile.read();
-    private final JsonNode pods = manifest.the("StatefulSet").path("spec");
+    private final JsonNode pods = manifest.resource("StatefulSet").path("spec");
 
     private List<String> names() {
-        String set = manifest.the("StatefulSet").at("/metadata/name").asText();
+        String set = manifest.resource("StatefulSet").at("/metadata/name").asText();
         return IntStream.range(0, pods.path("replicas").asInt())
                 .mapToObj(number -> set + "-" + number)
                 .toList();
@@ -77,12 +80,14 @@ class DeploymentFilesTest {
 
     @Test
     void eachPodIsAMemberUnderTheNameThatKubernetesGivesIt() {
-        JsonNode service = manifest.the("Service");
+        JsonNode service = manifest.resource("Service");
         String domain = "." + service.at("/metadata/name").asText();
         assertEquals(
                 service.at("/metadata/name").asText(), pods.path("serviceName").asText());
-        assertEquals("None", service.at("/spec/clusterIP").asText(), "else pods have no names");
-        assertTrue(service.at("/spec/publishNotReadyAddresses").asBoolean(), "no pod is ready before it finds others");
+        assertEquals("None", service.at("/spec/clusterIP").asText(), "pods get DNS names only from a headless service");
+        assertTrue(
+                service.at("/spec/publishNotReadyAddresses").asBoolean(),
+                "a pod cannot become ready before it finds the others");
 
         for (String pod : names()) {
             Config settings = manifest.settingsOf(pod);
@@ -116,8 +121,8 @@ class DeploymentFilesTest {
     void everySelectorFindsThePods() {
         JsonNode labels = pods.at("/template/metadata/labels");
         assertEquals(labels, pods.at("/selector/matchLabels"));
-        assertEquals(labels, manifest.the("Service").at("/spec/selector"));
-        assertEquals(labels, manifest.the("PodDisruptionBudget").at("/spec/selector/matchLabels"));
+        assertEquals(labels, manifest.resource("Service").at("/spec/selector"));
+        assertEquals(labels, manifest.resource("PodDisruptionBudget").at("/spec/selector/matchLabels"));
         assertEquals(
                 labels,
                 pods.at("/template/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0"
@@ -125,15 +130,16 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void aMajorityStaysWhenMachinesAreEmptied() {
-        int lost =
-                manifest.the("PodDisruptionBudget").at("/spec/maxUnavailable").asInt();
+    void aMajorityRemainsWhileMachinesAreDrained() {
+        int lost = manifest.resource("PodDisruptionBudget")
+                .at("/spec/maxUnavailable")
+                .asInt();
 
         assertTrue(lost >= 1 && 2 * (names().size() - lost) > names().size());
     }
 
     @Test
-    void aPodHasWhatItsSettingsTakeFromTheEnvironment() {
+    void aPodDefinesTheVariablesThatItsSettingsUse() {
         Set<String> given = new TreeSet<>();
         manifest.container()
                 .path("env")
@@ -149,7 +155,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void probesAskWhereTheNodeAnswers() {
+    void probesUseTheNodesHealthEndpoints() {
         JsonNode container = manifest.container();
         assertEquals("/ready", container.at("/readinessProbe/httpGet/path").asText());
         for (String probe : List.of("startupProbe", "livenessProbe")) {
@@ -161,7 +167,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void dataAndSettingsAreWhereTheVolumesAre() {
+    void dataAndSettingsAreOnTheMountedVolumes() {
         Config settings = manifest.settingsOf("uitto-0");
         String data =
                 mountPathOf(pods.at("/volumeClaimTemplates/0/metadata/name").asText());
@@ -177,14 +183,14 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void whoeverEndsANodeWaitsUntilItHasHandedLeadershipOver() throws IOException {
-        Duration handOver = ConfigFactory.load().getDuration("pekko.coordinated-shutdown.default-phase-timeout");
-        Duration rest = handOver; // Ports are closed, actors end.
+    void stopTimeoutsLeaveTimeForALeadershipTransfer() throws IOException {
+        Duration transferTimeout = ConfigFactory.load().getDuration("pekko.coordinated-shutdown.default-phase-timeout");
+        Duration rest = transferTimeout; // The time to close ports and stop actors.
 
         for (int seconds : List.of(
                 pods.at("/template/spec/terminationGracePeriodSeconds").asInt(),
                 Integer.parseInt(inService("TimeoutStopSec")))) {
-            assertTrue(Duration.ofSeconds(seconds).compareTo(handOver.plus(rest)) > 0, () -> seconds + " s");
+            assertTrue(Duration.ofSeconds(seconds).compareTo(transferTimeout.plus(rest)) > 0, () -> seconds + " s");
         }
     }
 
@@ -207,7 +213,7 @@ class DeploymentFilesTest {
                 portOf("uitto") + " " + portOf("web"), image.single("EXPOSE"), "the ports are those of the manifest");
     }
 
-    /** So {@link PodsTest}, which runs the image's command, runs that of the service too. */
+    /** As a result {@link PodsTest}, which runs the image's command, covers the service too. */
     @Test
     void theServiceRunsWhatTheImageRuns() throws IOException {
         List<String> service = List.of(inService("ExecStart").split(" ", -1));
@@ -217,15 +223,15 @@ class DeploymentFilesTest {
         assertEquals(command.subList(command.indexOf("-jar"), command.size()), service.subList(1, service.size()));
     }
 
-    /** Refused is also what passes by itself, such as a full disk. */
+    /** A refused start may have a temporary cause, such as a full disk. */
     @Test
-    void theServiceStartsTheNodeAgainHoweverItEnded() throws IOException {
+    void theServiceAlwaysRestartsTheNode() throws IOException {
         assertEquals("always", inService("Restart"));
         assertFalse(Files.readString(SERVICE).contains("RestartPreventExitStatus"));
     }
 
     @Test
-    void systemdUnderstandsTheService(@TempDir Path folder) throws IOException, InterruptedException {
+    void systemdAcceptsTheUnitFile(@TempDir Path folder) throws IOException, InterruptedException {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         Path unit = Files.writeString(
                 folder.resolve("uitto.service"), Files.readString(SERVICE).replace("/usr/bin/java", java.toString()));
@@ -238,12 +244,12 @@ class DeploymentFilesTest {
             Assumptions.abort("systemd is not installed: " + e.getMessage());
             return;
         }
-        String said = new String(verify.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(verify.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         verify.waitFor();
 
-        // Of other units of this machine it may complain.
+        // It may also warn about other units on this machine.
         assertEquals(
-                List.of(), said.lines().filter(line -> line.contains("uitto")).toList());
+                List.of(), output.lines().filter(line -> line.contains("uitto")).toList());
     }
 
     @Test
@@ -257,9 +263,8 @@ class DeploymentFilesTest {
                         .strip());
     }
 
-    /** What the page explains line by line is there. */
     @Test
-    void thePageExplainsLinesOfTheManifest() throws IOException {
+    void everyLineThatThePageExplainsIsInTheManifest() throws IOException {
         String page = Files.readString(Path.of("../docs/operate/kubernetes.md"));
         String file = Files.readString(Manifest.FILE);
         List<String> explained = Pattern.compile("(?m)^\\| `([^`]+)` \\|")

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 
-/** What {@code config/kubernetes.yaml} asks for, by its kind. */
+/** The resources in {@code config/kubernetes.yaml}, by kind. */
 final class Manifest {
     static final Path FILE = Path.of("../config/kubernetes.yaml");
 
@@ -26,7 +26,7 @@ final class Manifest {
             JsonNode node = new ObjectMapper().valueToTree(document);
             String kind = node.path("kind").asText();
             if (kinds.put(kind, node) != null) {
-                throw new AssertionError(FILE + " has two of the kind " + kind);
+                throw new AssertionError(FILE + " has two resources of kind " + kind);
             }
         }
     }
@@ -39,8 +39,8 @@ final class Manifest {
         }
     }
 
-    /** What is of {@code kind}. */
-    JsonNode the(String kind) {
+    /** Returns the only resource of {@code kind}. */
+    JsonNode resource(String kind) {
         JsonNode node = kinds.get(kind);
         if (node == null) {
             throw new AssertionError(FILE + " has no " + kind + " but " + kinds.keySet());
@@ -48,26 +48,26 @@ final class Manifest {
         return node;
     }
 
-    /** What each pod runs. */
+    /** Returns the only container of a pod. */
     JsonNode container() {
-        JsonNode containers = the("StatefulSet").at("/spec/template/spec/containers");
+        JsonNode containers = resource("StatefulSet").at("/spec/template/spec/containers");
         if (containers.size() != 1) {
             throw new AssertionError(FILE + " has " + containers.size() + " containers in a pod");
         }
         return containers.get(0);
     }
 
-    /** The files in the folder of settings, by their names. */
+    /** Returns the contents of the ConfigMap's files, by name. */
     Map<String, String> settings() {
         Map<String, String> files = new TreeMap<>();
-        the("ConfigMap")
+        resource("ConfigMap")
                 .path("data")
                 .properties()
                 .forEach(file -> files.put(file.getKey(), file.getValue().asText()));
         return files;
     }
 
-    /** The settings of a node in {@code pod}, over what belongs to the samples' own code. */
+    /** Returns the settings of the node in {@code pod}, with the samples' defaults as fallback. */
     Config settingsOf(String pod) {
         return ConfigFactory.parseString(settings().getOrDefault("node.conf", ""))
                 .withFallback(ConfigFactory.parseMap(Map.of("POD_NAME", pod)))

@@ -29,11 +29,12 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.nemesis.Namespaces;
 
 /**
- * Processes that run what the manifest and the image say, each on a host of its own, under the names that Kubernetes would give them. The
- * folders of a pod are below one of its own; all else is as it stands in the files.
+ * Simulates the pods of the manifest as processes, each on its own host and with the DNS name that Kubernetes would
+ * give it. A pod's paths are mapped below its own folder; everything else is taken unchanged from the manifest and the
+ * Containerfile.
  */
 final class Pods implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private record Pod(String host, Process process) {}
 
@@ -48,7 +49,7 @@ final class Pods implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** Starts {@code pod} on {@code host}; others find it there from then on. Its volume is as it left it. */
+    /** Starts {@code pod} on {@code host} and points its name there. Its volume keeps its earlier contents. */
     void start(String pod, String host) throws IOException {
         Path root = folder.resolve(pod);
         if (!Files.exists(root)) {
@@ -84,7 +85,7 @@ final class Pods implements AutoCloseable {
         return root.resolve(path.substring(1));
     }
 
-    /** One that runs what this test was compiled with. */
+    /** Writes a jar that runs the classes on this test's class path. */
     private static void writeJar(Path jar) throws IOException {
         java.util.jar.Manifest contents = new java.util.jar.Manifest();
         Attributes attributes = contents.getMainAttributes();
@@ -124,10 +125,10 @@ final class Pods implements AutoCloseable {
         return folder.resolve(pod + ".out");
     }
 
-    /** What the cluster's name service knows. */
+    /** Writes the hosts file that stands in for the cluster's DNS. */
     private void writeNames() throws IOException {
         String domain =
-                "." + manifest.the("StatefulSet").at("/spec/serviceName").asText();
+                "." + manifest.resource("StatefulSet").at("/spec/serviceName").asText();
         List<String> lines = running.entrySet().stream()
                 .map(pod -> hosts.hostOf(pod.getValue().host()) + " " + pod.getKey() + domain)
                 .toList();
@@ -140,32 +141,32 @@ final class Pods implements AutoCloseable {
         return Objects.requireNonNull(running.get(name), name);
     }
 
-    /** Ends {@code pod} as Kubernetes does: its process has time to do so in good order. */
+    /** Stops {@code pod} gracefully, as Kubernetes does. */
     void stop(String pod) {
         Process process = at(pod).process();
         process.toHandle()
-                .destroy(); // Of the process itself this would close its standard input, which ends it at once.
+                .destroy(); // Process.destroy() would also close standard input, which halts the node at once.
         process.onExit().join();
     }
 
-    /** Has {@code pod} gone at once, with its machine. */
-    void lose(String pod) {
+    /** Kills {@code pod}, as a machine failure would. */
+    void kill(String pod) {
         at(pod).process().destroyForcibly().onExit().join();
     }
 
-    /** Waits until the readiness probe of {@code pod} says yes. */
+    /** Waits until the readiness probe of {@code pod} succeeds. */
     void awaitReady(String pod) throws InterruptedException {
         String path = manifest.container().at("/readinessProbe/httpGet/path").asText();
         int port = manifest.container().at("/ports/1/containerPort").asInt();
         URI probe = URI.create("http://" + hosts.hostOf(at(pod).host()) + ":" + port + path);
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (!saysYes(probe)) {
-            assertTrue(System.nanoTime() < untilNanos, () -> pod + " is not ready" + lastWords());
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (!isReady(probe)) {
+            assertTrue(System.nanoTime() < untilNanos, () -> pod + " is not ready" + allOutput());
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
     }
 
-    private static boolean saysYes(URI probe) throws InterruptedException {
+    private static boolean isReady(URI probe) throws InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(probe).timeout(Duration.ofSeconds(3)).build();
         try {
@@ -178,28 +179,28 @@ final class Pods implements AutoCloseable {
         }
     }
 
-    /** Runs {@code command} in {@code pod}, as {@code kubectl exec} does, and returns what it says. */
+    /** Runs {@code command} in {@code pod}, as {@code kubectl exec} does, and returns its output. */
     String run(String pod, String command) throws IOException, InterruptedException {
         Path errors = folder.resolve("errors");
         Process process = process(pod, at(pod).host(), List.of(command.split(" ", -1)))
                 .redirectError(errors.toFile())
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int exitCode = process.waitFor();
-        assertEquals(0, exitCode, () -> command + ": " + said + lastWords());
-        return said.strip();
+        assertEquals(0, exitCode, () -> command + ": " + output + allOutput());
+        return output.strip();
     }
 
-    private String lastWords() {
-        StringBuilder words = new StringBuilder();
+    private String allOutput() {
+        StringBuilder text = new StringBuilder();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                words.append("\n--- ").append(file.getFileName()).append('\n').append(Files.readString(file));
+                text.append("\n--- ").append(file.getFileName()).append('\n').append(Files.readString(file));
             }
         } catch (IOException e) {
-            words.append(e);
+            text.append(e);
         }
-        return words.toString();
+        return text.toString();
     }
 
     @Override

@@ -18,8 +18,8 @@ import org.uitto.laboratory.nemesis.Unavailable;
 import org.uitto.samples.docs.Block;
 
 /**
- * The manifest for Kubernetes makes a cluster whose pods may come back anywhere. Skipped, saying why, where network namespaces can't be
- * had.
+ * The Kubernetes manifest yields a cluster whose pods may restart on any host. Skipped where network namespaces are
+ * unavailable.
  */
 @Tag("long")
 @Timeout(600)
@@ -39,7 +39,7 @@ class PodsTest {
     }
 
     @Test
-    void aPodThatComesBackWithAnotherAddressIsFoundByItsName() throws IOException, InterruptedException {
+    void aPodRestartedAtANewAddressIsFoundByName() throws IOException, InterruptedException {
         Matcher shown = IN_A_POD.matcher(
                 Block.with("docs/operate/kubernetes.md", "kubectl exec").lineWith("kubectl exec"));
         assertTrue(shown.matches());
@@ -58,7 +58,7 @@ class PodsTest {
             pods.stop("uitto-2");
             pods.start("uitto-2", "d");
             pods.awaitReady("uitto-2");
-            pods.lose("uitto-0"); // Now nothing is committed without the pod that has moved.
+            pods.kill("uitto-0"); // Now nothing is committed without the pod that has moved.
 
             assertEquals("10", pods.run("uitto-1", counter));
         }

@@ -14,28 +14,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.samples.docs.Checkout.Said;
+import org.uitto.samples.docs.Checkout.CommandResult;
 
-/** The commands of the page on backups, from the first to the last. */
+/** Runs the commands of the backup page in order. */
 @Tag("long")
 @Timeout(600)
 class BackupPageTest {
     private static final String PAGE = "docs/operate/backup.md";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     private Path folder = Path.of("");
 
-    private static Said await(Checkout checkout, String command, Predicate<Said> isWell) {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
-        Said said = checkout.run(command);
-        while (!isWell.test(said)) {
-            Said last = said;
-            assertTrue(System.nanoTime() < untilNanos, () -> command + ": " + last + checkout.lastWords());
+    private static CommandResult await(Checkout checkout, String command, Predicate<CommandResult> isExpected) {
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
+        CommandResult result = checkout.run(command);
+        while (!isExpected.test(result)) {
+            CommandResult last = result;
+            assertTrue(System.nanoTime() < untilNanos, () -> command + ": " + last + checkout.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            said = checkout.run(command);
+            result = checkout.run(command);
         }
-        return said;
+        return result;
     }
 
     private static void startAll(Checkout checkout) {
@@ -43,17 +43,18 @@ class BackupPageTest {
                 .text()
                 .lines()
                 .forEach(checkout::start);
-        await(checkout, "config/uitto status --config config/client.conf", said -> said.exitCode() == 0);
+        await(checkout, "config/uitto status --config config/client.conf", result -> result.exitCode() == 0);
     }
 
     private static void add(Checkout checkout, int sum) {
-        Said said = checkout.run("java -jar samples/target/uitto-samples.jar counter add 5 --config config/client.conf"
-                + " --timeout 120");
-        assertEquals(new Said(0, sum + "\n"), said);
+        CommandResult result =
+                checkout.run("java -jar samples/target/uitto-samples.jar counter add 5 --config config/client.conf"
+                        + " --timeout 120");
+        assertEquals(new CommandResult(0, sum + "\n"), result);
     }
 
     /** Whether each replica has the whole log and knows that it is committed. */
-    private static boolean haveAll(Said status) {
+    private static boolean areCaughtUp(CommandResult status) {
         return status.exitCode() == 0
                 && Pattern.compile("\"(?:last|commit)_index\":(\\d+)")
                                 .matcher(status.text())
@@ -64,29 +65,29 @@ class BackupPageTest {
                         == 1;
     }
 
-    /** Whether whoever runs the command again does nothing twice. */
-    private static boolean hasChangedNothing(String command, Said said) {
+    /** Whether the command had no effect, so that it is safe to retry. */
+    private static boolean hasChangedNothing(String command, CommandResult result) {
         return command.matches(".*--preview.*|(?!.*--yes).* recover .*")
-                || said.text().contains("No backup was made.")
-                || said.text().contains("nothing has changed");
+                || result.text().contains("No backup was made.")
+                || result.text().contains("nothing has changed");
     }
 
     private static void runs(Checkout checkout, String part, int exitCode) {
-        List<Shown> commands = Shown.of(Block.with(PAGE, part));
-        for (Shown shown : commands) {
-            Said said = await( // A busy node may answer too late at first.
+        List<DocumentedCommand> commands = DocumentedCommand.of(Block.with(PAGE, part));
+        for (DocumentedCommand shown : commands) {
+            CommandResult result = await( // A busy node may time out at first.
                     checkout,
                     shown.command(),
                     last -> last.exitCode() == exitCode || !hasChangedNothing(shown.command(), last));
-            assertEquals(exitCode, said.exitCode(), said::text);
+            assertEquals(exitCode, result.exitCode(), result::text);
             assertTrue(
-                    shown.isLike(said.text()),
-                    () -> "The page shows\n" + shown.output() + "and this is it:\n" + said.text());
+                    shown.matches(result.text()),
+                    () -> "The page shows\n" + shown.output() + "but the actual output is:\n" + result.text());
         }
     }
 
     @Test
-    void theCommandsDoWhatThePageSays() throws IOException {
+    void theCommandsProduceTheDocumentedOutput() throws IOException {
         try (Checkout checkout = new Checkout(folder)) {
             startAll(checkout);
             add(checkout, 5);
@@ -103,9 +104,9 @@ class BackupPageTest {
             await(
                     checkout,
                     "config/uitto members list counter --config config/client.conf",
-                    said -> said.text().split(" voter ", -1).length == 4);
+                    result -> result.text().split(" voter ", -1).length == 4);
 
-            await(checkout, "config/uitto status --json --config config/client.conf", BackupPageTest::haveAll);
+            await(checkout, "config/uitto status --json --config config/client.conf", BackupPageTest::areCaughtUp);
             List.of("b", "c").forEach(checkout::kill);
             runs(checkout, "Nothing was changed", 0);
             runs(checkout, "--yes --config", 0);

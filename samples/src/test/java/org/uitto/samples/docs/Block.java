@@ -12,13 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a page shows as code, commands or output: lines between fences, or indented by four behind an empty one.
+ * A code block of a documentation page: lines between fences, or lines indented by four spaces after an empty line.
  *
- * @param page as {@code docs/operate/runbook.md}
- * @param line of the page on which it begins
- * @param language behind the fence; empty if none is given
- * @param text without what all of its lines are indented by
- * @param marker the test or reason in a comment above it, {@code run by: ...} or {@code not run: ...}; empty if there is none
+ * @param page the path of the page, such as {@code docs/operate/runbook.md}
+ * @param line the number of the block's first line
+ * @param language the language after the opening fence; empty if none is given
+ * @param text the content, without the common indentation
+ * @param marker the test or reason in a comment above it, {@code run by: ...} or {@code not run: ...}; empty if there
+ *     is none
  */
 public record Block(String page, int line, String language, String text, String marker) {
     private static final Path TOP = Path.of("..");
@@ -90,17 +91,17 @@ public record Block(String page, int line, String language, String text, String 
         return lines.stream().collect(Collectors.joining("\n")).stripIndent();
     }
 
-    /** The only block of {@code page} with {@code part} in it. */
+    /** Returns the only block of {@code page} that contains {@code part}. */
     public static Block with(String page, String part) {
         List<Block> found =
                 of(page).stream().filter(block -> block.text.contains(part)).toList();
         if (found.size() != 1) {
-            throw new AssertionError(found.size() + " blocks, and not one, of " + page + " have in them: " + part);
+            throw new AssertionError("Expected one block of " + page + ", but " + found.size() + " contain: " + part);
         }
         return found.get(0);
     }
 
-    /** The line with {@code part} in it. */
+    /** Returns the first line that contains {@code part}. */
     public String lineWith(String part) {
         return text.lines()
                 .filter(line -> line.contains(part))

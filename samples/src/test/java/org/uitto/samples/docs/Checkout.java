@@ -27,32 +27,32 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
- * A folder that looks like a checkout that was built, in which the commands of the pages run as they stand. Only the ports are others,
- * in the files of {@code config/} and in the commands; in what they say the ports are those of the pages again.
+ * A folder that looks like a built checkout, in which the documented commands run unchanged. The ports in
+ * {@code config/} and in the commands are replaced by free ones, and are mapped back in the output.
  */
 final class Checkout implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("\\b73[56]\\d\\b");
     private static final Pattern NODE = Pattern.compile("config/node-(\\w)\\.conf");
 
-    /** How nodes log that are started from then on. */
+    /** A Logback configuration that, once it exists, applies to newly started nodes. */
     static final String LOG_SETTINGS = "log-of-the-page.xml";
 
     private static final int LAST_LINES = 20;
 
-    /** What Java says of the options that it has from the environment. */
-    private static final String REMARK = "NOTE: Picked up ";
+    /** The notice that the JVM prints about options from the environment. */
+    private static final String JVM_NOTICE = "NOTE: Picked up ";
 
-    /** What the JVM keeps of the classes of a node, so that the next ones start with half of the work. */
+    /** A class data sharing archive, which halves the startup work of later nodes. */
     private static final String ARCHIVE = "node.jsa";
 
     private final Path folder;
     private final Map<String, String> freePorts = new TreeMap<>();
     private final Map<String, Process> nodes = new TreeMap<>();
 
-    /** What a command returned and said. */
-    record Said(int exitCode, String text) {}
+    /** The exit code and the output of a command. */
+    record CommandResult(int exitCode, String text) {}
 
-    /** A fresh one in {@code folder}. */
+    /** Creates a fresh checkout in {@code folder}. */
     Checkout(Path folder) throws IOException {
         this.folder = folder;
         Files.createDirectories(folder.resolve("config"));
@@ -71,19 +71,22 @@ final class Checkout implements AutoCloseable {
         writeArchive();
     }
 
-    /** By a node that is started and stopped. */
+    /** Creates the archive by starting and stopping a node. */
     private void writeArchive() {
         start("java -XX:ArchiveClassesAtExit=" + ARCHIVE
                 + " -jar samples/target/uitto-samples.jar node --config config/node-a.conf");
         Process node = Objects.requireNonNull(nodes.get("a"));
-        while (!saidBy("a").contains("ready at ") && node.isAlive()) {
+        while (!logOf("a").contains("ready at ") && node.isAlive()) {
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
         stop("a");
         run("rm -r data");
     }
 
-    /** A jar that runs what this test was compiled with. Folders of classes become jars: Java archives nothing else. */
+    /**
+     * Writes a jar that runs the classes on this test's class path. Class directories are packed into jars, because the
+     * JVM archives only those.
+     */
     private void writeJar(Path jar) throws IOException {
         ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
         List<String> classPath = new ArrayList<>();
@@ -126,11 +129,11 @@ final class Checkout implements AutoCloseable {
     }
 
     private String withPortsOfThePages(String text) {
-        String said = text;
+        String output = text;
         for (Map.Entry<String, String> port : freePorts.entrySet()) {
-            said = said.replace(":" + port.getValue(), ":" + port.getKey());
+            output = output.replace(":" + port.getValue(), ":" + port.getKey());
         }
-        return said;
+        return output;
     }
 
     /** A file of this folder. */
@@ -151,17 +154,17 @@ final class Checkout implements AutoCloseable {
         }
     }
 
-    /** Runs a command until it ends. */
-    Said run(String command) {
+    /** Runs a command and waits for it to exit. */
+    CommandResult run(String command) {
         try {
             Process process = shell(command).start();
             process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            String text = said.lines()
-                    .filter(line -> !line.startsWith(REMARK))
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String text = output.lines()
+                    .filter(line -> !line.startsWith(JVM_NOTICE))
                     .map(line -> line + "\n")
                     .collect(Collectors.joining());
-            return new Said(process.waitFor(), withPortsOfThePages(text));
+            return new CommandResult(process.waitFor(), withPortsOfThePages(text));
         } catch (IOException e) {
             throw new UncheckedIOException(command, e);
         } catch (InterruptedException e) {
@@ -185,7 +188,7 @@ final class Checkout implements AutoCloseable {
         return builder;
     }
 
-    /** Starts a node by a command that goes on for as long as the node does. The node also ends with this process. */
+    /** Starts a node with a foreground command. The node also exits when this process does. */
     void start(String command) {
         Matcher node = NODE.matcher(command);
         if (!node.find()) {
@@ -210,8 +213,8 @@ final class Checkout implements AutoCloseable {
         return folder.resolve(node + ".out");
     }
 
-    /** What {@code node} has said since it was started last. */
-    String saidBy(String node) {
+    /** Returns the output of {@code node} since its last start. */
+    String logOf(String node) {
         try {
             return Files.readString(outputOf(node));
         } catch (IOException e) {
@@ -219,18 +222,18 @@ final class Checkout implements AutoCloseable {
         }
     }
 
-    /** What the nodes have said last, to find out what went wrong. */
-    String lastWords() {
-        StringBuilder words = new StringBuilder();
+    /** Returns the last lines of each node's output, for failure messages. */
+    String lastOutput() {
+        StringBuilder text = new StringBuilder();
         for (String node : nodes.keySet()) {
-            List<String> lines = saidBy(node).lines().toList();
-            words.append("\n--- the last words of node ").append(node).append('\n');
-            words.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
+            List<String> lines = logOf(node).lines().toList();
+            text.append("\n--- last output of node ").append(node).append('\n');
+            text.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
         }
-        return words.toString();
+        return text.toString();
     }
 
-    /** Ends a node as kill -9 does. */
+    /** Kills a node with SIGKILL. */
     void kill(String node) {
         Process process = nodes.remove(node);
         if (process != null) {
@@ -238,12 +241,12 @@ final class Checkout implements AutoCloseable {
         }
     }
 
-    /** Ends a node as SIGTERM does. */
+    /** Stops a node with SIGTERM. */
     void stop(String node) {
         Process process = nodes.remove(node);
         if (process != null) {
             process.toHandle()
-                    .destroy(); // Of the process itself this would close its standard input, which ends it at once.
+                    .destroy(); // Process.destroy() would also close standard input, which halts the node at once.
             process.onExit().join();
         }
     }

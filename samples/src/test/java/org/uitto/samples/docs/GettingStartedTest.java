@@ -26,7 +26,7 @@ import org.uitto.tools.server.LoopbackPorts;
 /** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its three nodes run. */
 @Timeout(300)
 class GettingStartedTest {
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     @TempDir
     private Path folder = Path.of("");
@@ -42,20 +42,20 @@ class GettingStartedTest {
                 nodes.add(start(node, ports));
             }
 
-            TreeSet<String> said = new TreeSet<>();
-            long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
-            while (said.size() < 3) {
-                assertTrue(System.nanoTime() - deadlineNanos < 0, "the nodes said " + said);
+            TreeSet<String> printed = new TreeSet<>();
+            long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
+            while (printed.size() < 3) {
+                assertTrue(System.nanoTime() - deadlineNanos < 0, "the nodes printed " + printed);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
                 for (String node : ports.keySet()) {
                     Files.readString(output(node))
                             .lines()
                             .filter(line ->
                                     line.startsWith("The balance is ") || line.contains("Nothing was deposited"))
-                            .forEach(said::add);
+                            .forEach(printed::add);
                 }
             }
-            assertEquals("[The balance is 100, The balance is 200, The balance is 300]", said.toString());
+            assertEquals("[The balance is 100, The balance is 200, The balance is 300]", printed.toString());
         } finally {
             for (Process node : nodes) {
                 node.destroyForcibly().waitFor();
@@ -73,7 +73,7 @@ class GettingStartedTest {
         assertEquals(0, tests.waitFor(), () -> read("tests"));
         String shown = Block.with(Tutorial.PAGE, "nothing is wrong").text();
         assertTrue(
-                Shown.pattern(shown + "\nkeepsWhatIsDeposited, losesNothingWhateverGoesWrong")
+                DocumentedCommand.pattern(shown + "\nkeepsWhatIsDeposited, losesNothingWhateverGoesWrong")
                         .matcher(read("tests").strip())
                         .matches(),
                 () -> read("tests"));
@@ -135,11 +135,12 @@ class GettingStartedTest {
                 .orElseThrow();
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
-                "-Duitto.proxy.give-up-after=120s", // Until all three have started, on a busy machine.
+                "-Duitto.proxy.give-up-after=120s", // Waits for all three nodes to start on a busy machine.
                 "-cp",
                 classPath));
         if (Runtime.version().feature() >= 23) {
-            command.add("--sun-misc-unsafe-memory-access=allow"); // Else Java warns of Pekko, among what is compared.
+            command.add("--sun-misc-unsafe-memory-access=allow"); // Otherwise a JVM warning about Pekko appears in the
+            // compared output.
         }
         command.addAll(main.length == 0 ? List.of("com.example.Node") : List.of(main));
         ProcessBuilder builder = new ProcessBuilder(command)

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Settings of a group of one, for code on the pages that needs a real node. */
+/** Settings of a single-node cluster, for documented code that needs a real node. */
 public final class OneNode {
     private OneNode() {}
 
-    /** Those of a node with its data in {@code folder}, on a free port. */
+    /** Returns the settings of a node on a free port, with its data in {@code folder}. */
     public static Config settings(Path folder) {
         int port = LoopbackPorts.one();
         return ConfigFactory.parseMap(Map.of(

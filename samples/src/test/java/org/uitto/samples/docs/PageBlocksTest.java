@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.samples.CommandNames;
-import org.uitto.samples.docs.Checkout.Said;
+import org.uitto.samples.docs.Checkout.CommandResult;
 import org.uitto.tools.commandline.ExitCode;
 
 /**
@@ -44,28 +44,30 @@ class PageBlocksTest {
     private static final String JOURNALS = "docs/operate/journals.md";
     private static final String SECURITY = "docs/operate/security.md";
 
-    /** Languages that have tests of their own, for whatever page: {@link PageCodeTest}, and ExamplesInDocsTest. */
+    /** Languages whose blocks are checked elsewhere: by {@link PageCodeTest} and ExamplesInDocsTest. */
     private static final List<String> HAVE_THEIR_OWN_TEST = List.of("java", "sql", "hocon");
 
     private static final Pattern TEST = Pattern.compile("\\w+Test\\b");
 
     private static final String JAVA_JAR = "java -jar samples/target/uitto-samples.jar ";
 
-    /** What would run for minutes, is run for a moment. */
+    /** Commands that would run for minutes. The test shortens them. */
     private static final Pattern MEASUREMENT =
             Pattern.compile(JAVA_JAR + "(bench|bench-journal|chaos|demo|simulate|soak)\\b.*");
 
-    /** Measurements that RealProcessesTest and ChaosCommandTest run with these options, and of which they read what is said. */
+    /**
+     * Measurements that RealProcessesTest and ChaosCommandTest already run with these options, checking their output.
+     */
     private static final Pattern MEASURED_ELSEWHERE =
             Pattern.compile(" (bench .*--(reads|state|lone|overload)|chaos|demo)\\b");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** Commands that change nothing, and may be asked again until all has settled. */
-    private static final Pattern LOOK =
+    /** Read-only commands, which may be retried until the cluster has settled. */
+    private static final Pattern READ_ONLY =
             Pattern.compile("\\b(status|groups|top|members list|counter get|journal (verify|dump)|curl)\\b");
 
-    /** Who leads in what a page shows. */
+    /** Extracts the leader from the output that a page shows. */
     private static final Pattern LEADER = Pattern.compile(
             "(?m)^(?:counter +|\\{\"group\":\"counter\",\"(?:node|leader)\":\")(\\w)"
                     + "(?: +leader | +voter .* leads$| +a b c$| +\\d+ +\\d+ +\\d+ +-$|\".*\"role\":\"leader\"|\",\"replicas\")");
@@ -75,7 +77,7 @@ class PageBlocksTest {
 
     private static Checkout checkout;
 
-    /** What a block shows, and what is done with it. */
+    /** A block, identified by a part of its text, and the action that tests it. */
     private record Step(String page, String part, Consumer<Block> action) {}
 
     @BeforeAll
@@ -88,7 +90,7 @@ class PageBlocksTest {
         checkout.close();
     }
 
-    private static List<Step> story() {
+    private static List<Step> scenario() {
         return List.of(
                 new Step(README, "node --config config/node-a.conf", PageBlocksTest::startEach),
                 new Step(README, "counter add 5", runs()),
@@ -107,17 +109,17 @@ class PageBlocksTest {
                 new Step(MEMBERSHIP, "members remove counter a", after(PageBlocksTest::loseB, 1)),
                 new Step(MONITORING, "<pattern>", PageBlocksTest::logLikeThis),
                 new Step(JOURNALS, "journal-h2.conf", PageBlocksTest::giveBAnotherJournal),
-                new Step(RUNBOOK, "does not vote in group", block -> isSaidBy("b", block)),
+                new Step(RUNBOOK, "does not vote in group", block -> awaitLoggedBy("b", block)),
                 new Step(RUNBOOK, "was admitted to group", block -> {
-                    isSaidBy("b", block);
-                    assertTrue(checkout.saidBy("b").contains(" b/counter "), "the node and the group are in each line");
+                    awaitLoggedBy("b", block);
+                    assertTrue(checkout.logOf("b").contains(" b/counter "), "the node and the group are in each line");
                 }),
-                new Step(UPGRADE, "upgrade --yes", after(PageBlocksTest::awaitAllWell)),
+                new Step(UPGRADE, "upgrade --yes", after(PageBlocksTest::awaitHealthy)),
                 new Step(RUNBOOK, "journal verify data/a/journal\nIntact", after(PageBlocksTest::stopAll)),
                 new Step(RUNBOOK, "journal dump", runs()),
-                new Step(RUNBOOK, "journal verify data/a/journal\nDAMAGE", after(PageBlocksTest::damageA, 1)),
+                new Step(RUNBOOK, "journal verify data/a/journal\nDAMAGE", after(PageBlocksTest::corruptA, 1)),
                 new Step(RUNBOOK, "journal repair", runs(1, 0)),
-                new Step(SECURITY, "export UITTO_TLS_PASSWORD", after(PageBlocksTest::giveUpTheCluster)),
+                new Step(SECURITY, "export UITTO_TLS_PASSWORD", after(PageBlocksTest::deleteAllData)),
                 new Step(SECURITY, "include required(\"tls.conf\")", PageBlocksTest::startWith),
                 new Step(SECURITY, "openssl s_client", runs(0, 4)),
                 new Step(SECURITY, "tls/client.p12", PageBlocksTest::giveTheClientACertificate),
@@ -129,8 +131,8 @@ class PageBlocksTest {
         return MEASUREMENT.matcher(line).matches();
     }
 
-    /** The same for a moment, and with less. */
-    private static String brief(String measurement) {
+    /** Shortens a measurement command and reduces its size. */
+    private static String shortened(String measurement) {
         return measurement
                 .replaceAll("(bench --entities \\d+) --json", "$1 --seconds 1 --warmup 1 --json")
                 .replaceAll("(--(?:seconds|warmup)) \\d+", "$1 1")
@@ -145,53 +147,55 @@ class PageBlocksTest {
         return after(() -> {}, exitCodes);
     }
 
-    /** Runs the commands of a block. They return these exit codes, and then 0. */
+    /**
+     * Runs {@code preparation} and then the commands of a block. Commands beyond {@code exitCodes} must exit with 0.
+     */
     private static Consumer<Block> after(Runnable preparation, Integer... exitCodes) {
         return block -> {
             preparation.run();
-            List<Shown> commands = Shown.of(block);
+            List<DocumentedCommand> commands = DocumentedCommand.of(block);
             for (int i = 0; i < commands.size(); i++) {
                 run(commands.get(i), i < exitCodes.length ? exitCodes[i] : 0);
             }
         };
     }
 
-    private static void run(Shown shown, int exitCode) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-        boolean isLook = LOOK.matcher(shown.command()).find();
-        // What the page shows a change wait for in the end, a slow machine comes to later.
+    private static void run(DocumentedCommand shown, int exitCode) {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        boolean isReadOnly = READ_ONLY.matcher(shown.command()).find();
+        // A slow machine needs longer to reach the state in which the documented change waits.
         String command = shown.command().replace("--wait 3", "--wait 40");
-        Said said = checkout.run(command);
-        while (said.exitCode() != exitCode || !shown.isLike(said.text())) {
-            boolean mayBeAskedAgain = isLook || said.exitCode() == ExitCode.NO_LEADER;
-            if (!mayBeAskedAgain || System.nanoTime() - deadlineNanos > 0) {
-                fail("The page shows exit code " + exitCode + " and\n" + shown.output() + "\nand this is it: " + said
-                        + checkout.lastWords());
+        CommandResult result = checkout.run(command);
+        while (result.exitCode() != exitCode || !shown.matches(result.text())) {
+            boolean mayRetry = isReadOnly || result.exitCode() == ExitCode.NO_LEADER;
+            if (!mayRetry || System.nanoTime() - deadlineNanos > 0) {
+                fail("The page shows exit code " + exitCode + " and\n" + shown.output() + "\nbut the actual result is: "
+                        + result + checkout.lastOutput());
             }
             Matcher leader = LEADER.matcher(shown.output());
             if (leader.find()) {
                 checkout.run("config/uitto transfer counter " + leader.group(1) + " --config config/client.conf");
             }
-            said = checkout.run(command);
+            result = checkout.run(command);
         }
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("It did not come to pass." + checkout.lastWords());
+                fail("Timed out waiting for the condition." + checkout.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }
 
-    private static void isSaidBy(String node, Block block) {
-        Pattern pattern = Shown.pattern(block.text());
-        await(() -> pattern.matcher(checkout.saidBy(node)).find());
+    private static void awaitLoggedBy(String node, Block block) {
+        Pattern pattern = DocumentedCommand.pattern(block.text());
+        await(() -> pattern.matcher(checkout.logOf(node)).find());
     }
 
-    private static Said uitto(String command) {
+    private static CommandResult uitto(String command) {
         return checkout.run("config/uitto " + command + " --config config/client.conf");
     }
 
@@ -206,9 +210,9 @@ class PageBlocksTest {
                 .replace("node-a", "node-" + node));
     }
 
-    /** And brings back the other one that is down. */
+    /** Also restarts node c, the other one that is down. */
     private static void upgradeB(Block block) {
-        List<Shown> commands = Shown.of(block);
+        List<DocumentedCommand> commands = DocumentedCommand.of(block);
         checkout.start(commands.get(0).command().replace(" &", ""));
         startNode("c");
         run(commands.get(1), 0);
@@ -235,18 +239,18 @@ class PageBlocksTest {
         startNode("b");
     }
 
-    private static void awaitAllWell() {
+    private static void awaitHealthy() {
         await(() -> uitto("status").exitCode() == 0);
     }
 
     private static void stopAll() {
-        awaitAllWell();
+        awaitHealthy();
         Stream.of("a", "b", "d").forEach(checkout::stop);
         checkout.run("cp -r data/a a-of-old");
     }
 
     /** Flips a bit of the journal's first event. */
-    private static void damageA() {
+    private static void corruptA() {
         try {
             Path segment = checkout.file("data/a/journal/0000000000000001.segment");
             byte[] bytes = Files.readAllBytes(segment);
@@ -257,7 +261,7 @@ class PageBlocksTest {
         }
     }
 
-    private static void giveUpTheCluster() {
+    private static void deleteAllData() {
         checkout.run("rm -r data");
     }
 
@@ -265,7 +269,7 @@ class PageBlocksTest {
         Stream.of("a", "b", "c").forEach(node -> checkout.append("config/node-" + node + ".conf", line.text()));
         Stream.of("a", "b", "c").forEach(PageBlocksTest::startNode);
         Stream.of("a", "b", "c")
-                .forEach(node -> await(() -> checkout.saidBy(node).contains("node " + node + ": ready")));
+                .forEach(node -> await(() -> checkout.logOf(node).contains("node " + node + ": ready")));
     }
 
     private static void giveTheClientACertificate(Block line) {
@@ -279,7 +283,7 @@ class PageBlocksTest {
         startNode("a");
         String fromC = words.text().replace("node b at 127.0.0.1:7352", "node c at 127.0.0.1:7353");
         await(() -> {
-            Said status = uitto("status");
+            CommandResult status = uitto("status");
             return status.exitCode() == 1
                     && (status.text().contains(words.text()) || status.text().contains(fromC));
         });
@@ -293,7 +297,7 @@ class PageBlocksTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> theCommandsThatMeasureAreUnderstood() throws IOException {
+    Stream<DynamicTest> measurementCommandsParse() throws IOException {
         return measurements()
                 .map(line -> DynamicTest.dynamicTest(line, () -> {
                     String[] arguments = line.substring(JAVA_JAR.length()).split(" ");
@@ -303,19 +307,19 @@ class PageBlocksTest {
 
     @Tag("long")
     @TestFactory
-    Stream<DynamicTest> theCommandsThatMeasureDoSo() throws IOException {
+    Stream<DynamicTest> measurementCommandsSucceed() throws IOException {
         return measurements()
                 .filter(line -> !MEASURED_ELSEWHERE.matcher(line).find())
                 .map(line -> DynamicTest.dynamicTest(line, () -> {
-                    Said said = checkout.run(brief(line));
-                    assertEquals(0, said.exitCode(), said::text);
+                    CommandResult result = checkout.run(shortened(line));
+                    assertEquals(0, result.exitCode(), result::text);
                 }));
     }
 
     @Test
     void everyBlockIsRunOrHasAMarker() throws IOException {
         List<Block> decided = new ArrayList<>();
-        story().forEach(step -> decided.add(Block.with(step.page, step.part)));
+        scenario().forEach(step -> decided.add(Block.with(step.page, step.part)));
         for (Block block : Block.all()) {
             if (!block.marker().isEmpty()) {
                 decided.add(block);
@@ -337,8 +341,8 @@ class PageBlocksTest {
 
     @Tag("long")
     @TestFactory
-    Stream<DynamicTest> thePagesTellWhatHappens() {
-        return story().stream().map(step -> {
+    Stream<DynamicTest> commandsProduceTheDocumentedOutput() {
+        return scenario().stream().map(step -> {
             Block block = Block.with(step.page, step.part);
             return DynamicTest.dynamicTest(block.toString(), () -> step.action.accept(block));
         });

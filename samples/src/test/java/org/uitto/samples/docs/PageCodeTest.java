@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.cluster.LocalCluster;
 
-/** What the pages take from the sources is there: their Java and SQL, and what they name to Maven. */
+/** The Java, SQL and Maven commands in the documentation match the sources. */
 class PageCodeTest {
     /** Its files are compiled by {@link GettingStartedTest}. */
     private static final String TUTORIAL = "docs/guide/getting-started.md";
@@ -40,7 +40,10 @@ class PageCodeTest {
             .map(Path.of("..")::resolve)
             .toList();
 
-    /** The Java on the pages is that of samples and their tests, which are compiled and run; the SQL that of {@code config/}. */
+    /**
+     * Documented Java comes from the samples and their tests, which are compiled and run. Documented SQL comes from
+     * {@code config/}.
+     */
     @Test
     void showsNoCodeThatIsNotRun() throws IOException {
         List<String> sources = sources();
@@ -49,7 +52,7 @@ class PageCodeTest {
         for (Block block : Block.all()) {
             if (LANGUAGES.contains(block.language()) && !block.page().equals(TUTORIAL)) {
                 for (String part : OMISSION.split(block.text(), -1)) {
-                    String code = bare(part);
+                    String code = normalized(part);
                     if (sources.stream().noneMatch(source -> source.contains(code))) {
                         missing.add("No source has this of " + block + "\n" + part);
                     }
@@ -59,9 +62,12 @@ class PageCodeTest {
         assertEquals("", String.join("\n", missing));
     }
 
-    /** A build can't run in one; but each profile, module and test class that a command names is there. */
+    /**
+     * The Maven commands cannot run inside a build, so this only checks that their profiles, modules and test classes
+     * exist.
+     */
     @Test
-    void namesNothingToMavenThatIsNotThere() throws IOException {
+    void mavenCommandsNameOnlyExistingTargets() throws IOException {
         String poms = Files.readString(Path.of("../pom.xml"))
                 + Files.readString(Path.of("../runtime/pom.xml"))
                 + Files.readString(Path.of("pom.xml"));
@@ -71,20 +77,20 @@ class PageCodeTest {
                     block.text().lines().filter(PageCodeTest::isMaven).toList()) {
                 for (Matcher named = NAMED.matcher(line); named.find(); ) {
                     for (String name : named.group(1).replace("'", "").split(",", -1)) {
-                        assertTrue(isThere(name, poms), () -> block + ": there is no " + name);
+                        assertTrue(exists(name, poms), () -> block + ": there is no " + name);
                     }
                 }
             }
         }
     }
 
-    /** The tests run with the very versions that the pages give to dependencies and plugins. */
+    /** The tests run with the same dependency and plugin versions that the pages specify. */
     @Test
-    void givesVersionsThatAreTested() throws IOException {
-        String ours = bare(Files.readString(Path.of("../pom.xml")));
+    void documentedVersionsAreTheTestedOnes() throws IOException {
+        String ours = normalized(Files.readString(Path.of("../pom.xml")));
 
         for (Block block : Block.all()) {
-            for (Matcher used = VERSION.matcher(bare(block.text())); used.find(); ) {
+            for (Matcher used = VERSION.matcher(normalized(block.text())); used.find(); ) {
                 String jar = used.group(1) + "-" + used.group(2) + ".jar";
                 String inOurs = used.group().replaceFirst("uitto-\\w+", "uitto");
                 assertTrue(
@@ -98,7 +104,7 @@ class PageCodeTest {
         return line.startsWith("mvn ");
     }
 
-    private static boolean isThere(String name, String poms) throws IOException {
+    private static boolean exists(String name, String poms) throws IOException {
         return poms.contains("<id>" + name + "</id>") || poms.contains("<module>" + name + "</module>") || isTest(name);
     }
 
@@ -121,14 +127,14 @@ class PageCodeTest {
                 Stream<Path> settings = Files.list(Path.of("../config"))) {
             for (Path file : Stream.concat(code.filter(path -> path.toString().endsWith(".java")), settings)
                     .toList()) {
-                sources.add(bare(Files.readString(file)));
+                sources.add(normalized(Files.readString(file)));
             }
         }
         return sources;
     }
 
-    /** How lines are broken and indented depends on where they stand, and which tests take long is nothing for a reader. */
-    private static String bare(String code) {
+    /** Removes whitespace, Javadoc and test tags, which the pages need not reproduce. */
+    private static String normalized(String code) {
         return JAVADOC.matcher(code)
                 .replaceAll("")
                 .replace("@Tag(\"thorough\")", "")

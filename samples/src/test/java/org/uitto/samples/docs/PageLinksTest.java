@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** No page leads its reader nowhere, and no source: what they name in this repository is there, down to the heading. */
+/**
+ * Every link in the documentation, including its anchor, and every page that a source file cites exists in this
+ * repository.
+ */
 class PageLinksTest {
     private static final Path TOP = Path.of("..");
     private static final Pattern FENCED = Pattern.compile("(?ms)^ *```.*?^ *```$");
@@ -25,7 +28,7 @@ class PageLinksTest {
     private static final Pattern PAGE = Pattern.compile("\\bdocs/[\\w/-]+\\.md");
 
     @Test
-    void everyLinkOfAPageLeadsSomewhere() throws IOException {
+    void noPageHasABrokenLink() throws IOException {
         List<String> dead = new ArrayList<>();
         int count = 0;
 
@@ -34,9 +37,9 @@ class PageLinksTest {
                 Path target = link.group(1).isEmpty()
                         ? page
                         : page.resolveSibling(link.group(1)).normalize();
-                boolean isThere = Files.exists(target)
+                boolean exists = Files.exists(target)
                         && (link.group(2).isEmpty() || anchorsOf(target).contains(link.group(2)));
-                if (!isThere) {
+                if (!exists) {
                     dead.add(TOP.relativize(page) + " " + link.group());
                 }
                 count++;
@@ -48,7 +51,7 @@ class PageLinksTest {
     }
 
     @Test
-    void everyPageThatASourceNamesIsThere() throws IOException {
+    void everyPageCitedInASourceExists() throws IOException {
         List<String> missing = new ArrayList<>();
 
         for (String folder : List.of(
@@ -80,12 +83,14 @@ class PageLinksTest {
         return file.toString().endsWith(".java") || file.toString().endsWith(".conf");
     }
 
-    /** Without what is code. */
+    /** Returns the text of a page without its fenced code blocks. */
     private static String textOf(Path page) throws IOException {
         return FENCED.matcher(Files.readString(page)).replaceAll("");
     }
 
-    /** What browsers call the headings of a page on GitHub: in small letters, with hyphens, and a number from the second of a name on. */
+    /**
+     * Returns GitHub's anchors for the headings of a page: lowercase, hyphenated, and numbered if a heading repeats.
+     */
     private static List<String> anchorsOf(Path page) throws IOException {
         Map<String, Integer> counts = new HashMap<>();
         return HEADING.matcher(textOf(page))

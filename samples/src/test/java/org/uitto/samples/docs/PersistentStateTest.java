@@ -52,7 +52,7 @@ class PersistentStateTest {
     }
 
     @Test
-    void persistentCollectionsTravelAndEqualOnesHaveEqualBytes() throws Exception {
+    void persistentCollectionsRoundTripAndSerializeDeterministically() throws Exception {
         ActorSystem system =
                 ActorSystem.create("states", ConfigFactory.parseString("""
                         pekko { loglevel = OFF, stdout-loglevel = OFF }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.samples.ReleasedJar;
 
-/** Programs that were written against version 0.1, its samples and their tests, compile as they are against this one, and their tests pass. */
+/** The samples of release 0.1 and their tests compile unchanged against this version, and the tests pass. */
 @Tag("long")
 @Timeout(300)
 class ReleasedSourcesTest {
@@ -33,7 +33,9 @@ class ReleasedSourcesTest {
     @BeforeEach
     void find() {
         sources = Path.of(ReleasedJar.path()).resolveSibling("../src").normalize();
-        assumeTrue(Files.isDirectory(sources), "The jar of version 0.1 lies in no checkout of it: no " + sources);
+        assumeTrue(
+                Files.isDirectory(sources),
+                "The jar of version 0.1 is not in a checkout: " + sources + " does not exist");
     }
 
     /** The libraries of this version and what they depend on, without its samples. */

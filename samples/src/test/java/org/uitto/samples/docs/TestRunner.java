@@ -9,11 +9,13 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the tests of a class in a process of their own, with the settings of a guide on its class path, and prints their names. */
+/**
+ * Runs the tests of a class in a separate process, with a guide's settings on the class path, and prints their names.
+ */
 public final class TestRunner {
     private TestRunner() {}
 
-    /** Where the classes of these tests are. */
+    /** Returns the location of the compiled test classes. */
     static Path classes() {
         try {
             return Path.of(TestRunner.class
@@ -27,7 +29,7 @@ public final class TestRunner {
     }
 
     /**
-     * Runs them, and ends with 0 if they pass.
+     * Runs the tests and exits with 0 if they pass.
      *
      * @param args the name of the class
      */

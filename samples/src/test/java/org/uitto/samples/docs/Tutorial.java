@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The project that {@code docs/guide/getting-started.md} has its readers write. */
+/** The project that readers of {@code docs/guide/getting-started.md} create. */
 final class Tutorial {
-    /** As {@link Block} names it. */
+    /** The page's path, in the form that {@link Block} expects. */
     static final String PAGE = "docs/guide/getting-started.md";
 
     private static final Pattern FILE = Pattern.compile(

@@ -21,41 +21,46 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** A new user's first minutes with {@code docs/guide/getting-started.md}: the library, the project and its nodes by Maven, as the page has it. */
+/**
+ * Follows {@code docs/guide/getting-started.md} with Maven as a new user would: installs the library, builds the
+ * project and runs its nodes.
+ */
 @Tag("long")
 @Timeout(600)
 class TutorialByMavenTest {
     private static final Pattern LIBRARY = Pattern.compile("`(mvn -Plibrary [^`]+)`");
     private static final Pattern PORT = Pattern.compile("735\\d");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     private Path folder = Path.of("");
 
     @Test
-    void theThirdDepositIsThereWithinMinutes(TestReporter reporter) throws IOException, InterruptedException {
+    void theTutorialReachesTheThirdDepositWithinMinutes(TestReporter reporter)
+            throws IOException, InterruptedException {
         MavenSandbox maven = new MavenSandbox(folder);
         Matcher library = LIBRARY.matcher(Tutorial.text());
         assertTrue(library.find());
         maven.install(library.group(1));
 
-        long beganAtNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
         Path project = Files.createDirectory(folder.resolve("wallet"));
         Tutorial.writeTo(project);
         String tests = maven.run(project, "mvn test");
         assertTrue(tests.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), tests);
         assertTrue(
-                Shown.pattern(Block.with(Tutorial.PAGE, "nothing is wrong").text())
+                DocumentedCommand.pattern(
+                                Block.with(Tutorial.PAGE, "nothing is wrong").text())
                         .matcher(tests)
                         .find(),
                 tests);
         runTheNodes(maven, project);
 
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganAtNanos);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
         reporter.publishEntry("from an empty folder to the third deposit", seconds + " s");
     }
 
-    /** One terminal for each node, until each has said its balance. */
+    /** Runs each node as in its own terminal, until one prints the final balance. */
     private void runTheNodes(MavenSandbox maven, Path project) throws IOException, InterruptedException {
         Map<String, String> ports = new HashMap<>();
         List<String> lines = PORT.matcher(Block.with(Tutorial.PAGE, "exec:java").text())
@@ -71,7 +76,7 @@ class TutorialByMavenTest {
                 terminals.add(terminal);
                 nodes.add(maven.start(project, terminal, lines.get(1) + "\n" + node));
             }
-            long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+            long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (terminals.stream()
                     .noneMatch(terminal -> MavenSandbox.read(terminal).contains("The balance is 300"))) {
                 assertTrue(

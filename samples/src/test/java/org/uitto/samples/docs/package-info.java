@@ -1,4 +1,4 @@
-/** Whether the documentation is so. */
+/** Tests that check the documentation against the product. */
 @NullMarked
 package org.uitto.samples.docs;
 

@@ -6,12 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command with its output, as a page shows them: the command behind {@code $}, then the output, up to the next one.
+ * A command and its output as a page shows them: the command after {@code $}, then the output up to the next prompt.
  *
- * <p>In the output three dots stand for anything, and what is drawn or measured may differ: numbers with their units, and ids of
- * storages. How lines are broken may differ too.
+ * <p>In the output, three dots match anything. Random and measured values may differ (numbers with their units, and
+ * storage ids), and so may line breaks.
  */
-record Shown(String command, String output) {
+record DocumentedCommand(String command, String output) {
     private static final String PROMPT = "$ ";
     private static final String UNIT = "(?: (?:ms|s|B|KiB|MiB)\\b)?";
     private static final String ADDRESS = "127\\.0\\.0\\.1:\\d+";
@@ -22,30 +22,32 @@ record Shown(String command, String output) {
     private static final Pattern TOKEN = Pattern.compile("(?<address>" + ADDRESS + ")|(?<dots>" + DOTS + ")|(?<id>" + ID
             + ")|(?<number>" + NUMBER + ")|(?<space>\\s+)|[^\\s\\d.<]+|.");
 
-    /** The commands of a block. Without a prompt each line is one, whose output is not shown. */
-    static List<Shown> of(Block block) {
+    /** Returns the commands of a block. In a block without a prompt, each line is a command and any output matches. */
+    static List<DocumentedCommand> of(Block block) {
         List<String> lines = block.text().lines().toList();
         if (lines.stream().noneMatch(line -> line.startsWith(PROMPT))) {
-            return lines.stream().map(line -> new Shown(line, "...")).toList();
+            return lines.stream()
+                    .map(line -> new DocumentedCommand(line, "..."))
+                    .toList();
         }
-        List<Shown> all = new ArrayList<>();
+        List<DocumentedCommand> all = new ArrayList<>();
         for (String line : lines) {
             if (line.startsWith(PROMPT)) {
-                all.add(new Shown(line.substring(PROMPT.length()), ""));
+                all.add(new DocumentedCommand(line.substring(PROMPT.length()), ""));
             } else {
-                Shown last = all.remove(all.size() - 1);
-                all.add(new Shown(last.command, last.output + line + "\n"));
+                DocumentedCommand last = all.remove(all.size() - 1);
+                all.add(new DocumentedCommand(last.command, last.output + line + "\n"));
             }
         }
         return all;
     }
 
-    /** Whether {@code actual} is such output. */
-    boolean isLike(String actual) {
+    /** Whether {@code actual} matches the documented output. */
+    boolean matches(String actual) {
         return pattern(output).matcher(actual.strip()).matches();
     }
 
-    /** What {@code output} of a page stands for. */
+    /** Converts documented output to a pattern. */
     static Pattern pattern(String output) {
         StringBuilder pattern = new StringBuilder();
         Matcher token = TOKEN.matcher(output.strip());

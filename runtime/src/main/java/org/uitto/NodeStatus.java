@@ -15,4 +15,9 @@ public record NodeStatus(List<ReplicaStatus> groups, List<GroupId> silent) {
         groups = List.copyOf(groups);
         silent = List.copyOf(silent);
     }
+
+    /** Returns the groups whose replicas did not respond in time; the same as {@link #silent}. */
+    public List<GroupId> unresponsive() {
+        return silent;
+    }
 }

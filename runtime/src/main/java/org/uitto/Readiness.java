@@ -19,4 +19,9 @@ public record Readiness(List<String> obstacles) {
     public boolean isReady() {
         return obstacles.isEmpty();
     }
+
+    /** Returns the reasons why the node is not ready; the same as {@link #obstacles}. */
+    public List<String> reasons() {
+        return obstacles;
+    }
 }

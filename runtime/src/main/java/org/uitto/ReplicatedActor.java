@@ -57,7 +57,7 @@ public final class ReplicatedActor<Command> {
      * @param nodes ids from {@code uitto.members}; at least one
      * @throws IllegalArgumentException if {@code nodes} is empty or contains an invalid id
      */
-    public ReplicatedActor<Command> withFirstMembers(String... nodes) {
+    public ReplicatedActor<Command> withInitialMembers(String... nodes) {
         if (nodes.length == 0) {
             throw new IllegalArgumentException("Specify at least one of the nodes in uitto.members");
         }
@@ -67,6 +67,11 @@ public final class ReplicatedActor<Command> {
                 Arrays.stream(nodes).map(NodeId::new).collect(Collectors.toSet()),
                 preferredNode,
                 leaderIndex);
+    }
+
+    /** The former name of {@link #withInitialMembers}. */
+    public ReplicatedActor<Command> withFirstMembers(String... nodes) {
+        return withInitialMembers(nodes);
     }
 
     /**

@@ -302,7 +302,7 @@ class PortedBehaviorTest {
                 ReplicatedTestKit.in(
                                 "wallets",
                                 system ->
-                                        Entity.of(KEY, context -> new Wallet()).together(system))
+                                        Entity.of(KEY, context -> new Wallet()).hostBehavior(system))
                         .config(REGISTRATIONS)
                         .allowingMutableState()
                         .commands((random, replyTo) -> new ShardingEnvelope<Command>(
@@ -327,7 +327,7 @@ class PortedBehaviorTest {
     void theTestKitNamesTheEntityClassAndChecksMutableEntities() {
         var kit = ReplicatedTestKit.in(
                         "wallets",
-                        system -> Entity.of(KEY, context -> new Wallet()).together(system))
+                        system -> Entity.of(KEY, context -> new Wallet()).hostBehavior(system))
                 .config(REGISTRATIONS)
                 .commands((random, replyTo) -> new ShardingEnvelope<Command>(
                         "w" + random.between(1, 2),

@@ -24,7 +24,7 @@ class SecondBootstrapOnLoopbackTest {
     @Test
     void theFirstMemberDoesNotBootstrapItAgainOnAnEmptyDisk() throws Exception {
         ReplicatedActor<Counter.Command> one =
-                ReplicatedActor.of("one", Counter::new).withFirstMembers("a");
+                ReplicatedActor.of("one", Counter::new).withInitialMembers("a");
         try (LoggedLines lines = new LoggedLines(RaftSetup.class);
                 LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b")) {
             Raft.get(cluster.startNode("a")).start(one);

@@ -97,7 +97,7 @@ public final class Entities implements KryoSerializable {
     int prefetch(EntityTypeKey<?> key, List<String> ids) {
         List<SliceTable> tables = new ArrayList<>(ids.size());
         for (String id : ids) {
-            tables.add((SliceTable) records.slice(key.slotOf(id)));
+            tables.add((SliceTable) records.slice(key.sliceOf(id)));
         }
         return SliceTable.prefetch(tables, ids);
     }
@@ -210,7 +210,7 @@ public final class Entities implements KryoSerializable {
     EntityPage page(int firstSlice, Optional<String> after, int limit) {
         List<String> page = new ArrayList<>();
         int length = 0;
-        for (int slice = firstSlice; slice < EntityTypeKey.SLOTS; slice++) {
+        for (int slice = firstSlice; slice < EntityTypeKey.SLICES; slice++) {
             for (Map.Entry<String, EntityRecord> entity : entitiesIn(slice)) {
                 String id = entity.getKey();
                 boolean isPast = slice > firstSlice || after.isEmpty() || id.compareTo(after.get()) > 0;
@@ -259,7 +259,7 @@ public final class Entities implements KryoSerializable {
      */
     @Nullable
     EntityRecord findOwned(EntityTypeKey<?> key, String id) {
-        int slice = key.slotOf(id);
+        int slice = key.sliceOf(id);
         SliceRange owned = range();
         if (owned != null && !owned.contains(slice)) {
             throw new IllegalArgumentException("Entity \"" + id + "\" of " + key.name() + " is in "

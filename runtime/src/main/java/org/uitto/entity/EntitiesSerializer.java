@@ -41,7 +41,7 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
         boolean isImported = entities.imports().size() > 0;
         if (isImported) {
             output.writeVarInt(
-                    EntityTypeKey.SLOTS,
+                    EntityTypeKey.SLICES,
                     true); // Not a valid slice, so that a version without imports reports an error.
         }
         output.writeVarInt(first, true);
@@ -90,7 +90,7 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
     @Override
     public Entities read(Kryo kryo, Input input, Class<? extends Entities> type) {
         int first = input.readVarInt(true);
-        boolean isImported = first == EntityTypeKey.SLOTS;
+        boolean isImported = first == EntityTypeKey.SLICES;
         SliceRange range = readRange(input, isImported ? input.readVarInt(true) : first);
         Entities entities = Entities.none(KryoCodec.of(kryo), range);
         List<ClassShapes> schemas = new ArrayList<>();
@@ -131,8 +131,8 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
         if (first == 0 && count == 0) {
             return null;
         }
-        int groups = first == 0 && count == EntityTypeKey.SLOTS ? 1 : input.readVarInt(true);
-        if (first >= 0 && first < EntityTypeKey.SLOTS && groups > 0 && groups <= EntityTypeKey.SLOTS) {
+        int groups = first == 0 && count == EntityTypeKey.SLICES ? 1 : input.readVarInt(true);
+        if (first >= 0 && first < EntityTypeKey.SLICES && groups > 0 && groups <= EntityTypeKey.SLICES) {
             SliceRange range = SliceRange.of(first, groups);
             if (range.firstSlice() == first && range.endSlice() == first + count) {
                 return range;

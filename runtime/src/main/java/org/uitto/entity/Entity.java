@@ -155,11 +155,16 @@ public final class Entity<Command, E> {
      * @throws IllegalArgumentException if the factory cannot create a behavior
      * @throws ConfigurationException if the declared event or state types cannot be serialized
      */
-    public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> together(ActorSystem<?> system) {
+    public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> hostBehavior(ActorSystem<?> system) {
         return host(system, HostSetup.SINGLE_GROUP);
     }
 
-    /** Returns the behavior that hosts the entities of one group. Throws the same exceptions as {@link #together}. */
+    /** The former name of {@link #hostBehavior}. */
+    public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> together(ActorSystem<?> system) {
+        return hostBehavior(system);
+    }
+
+    /** Returns the behavior that hosts the entities of one group. Throws the same exceptions as {@link #hostBehavior}. */
     ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> host(ActorSystem<?> system, HostSetup setup) {
         return new EntityHost<>(
                 system,
@@ -170,7 +175,7 @@ public final class Entity<Command, E> {
                 setup);
     }
 
-    /** Returns the classes of the behavior and of its empty state. Throws the same exceptions as {@link #together}. */
+    /** Returns the classes of the behavior and of its empty state. Throws the same exceptions as {@link #hostBehavior}. */
     List<Class<?>> hostedClasses(ActorSystem<?> system) {
         ReplicatedBehavior<Command, ?, ?> example = example();
         Object emptyState = new HostedBehavior<>(example).emptyState();

@@ -35,7 +35,7 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
                 codec,
                 active,
                 (entities, record, event) ->
-                        applyToEntity(entities, key.slotOf(event.entityId()), record, event, null));
+                        applyToEntity(entities, key.sliceOf(event.entityId()), record, event, null));
     }
 
     EntityFailures<Command> failures() {
@@ -57,7 +57,7 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
             return entities.withRange(new SliceRange(0, divided.groups()));
         }
         String id = event.entityId();
-        int slice = key.slotOf(id);
+        int slice = key.sliceOf(id);
         EntityRecord record = entities.findOwned(key, id);
         if (event instanceof Imported imported) { // The preceding events were imported, not the entity's own.
             return entities.withImport(slice, id, imported.offset());

@@ -92,7 +92,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     Entities failed(Entities entities, @Nullable EntityRecord record, EntityEvent event, Throwable cause) {
         String id = event.entityId();
         FailedEntityRecord failed = lastGood(id, record).with(retained(event)).withFailure(failure(event, cause, true));
-        return entities.with(key.slotOf(id), id, record, failed);
+        return entities.with(key.sliceOf(id), id, record, failed);
     }
 
     /** Returns {@code entities} after a committed {@link #placeholder} for an entity that had not failed before. */
@@ -130,7 +130,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
      * for {@code id}.
      */
     private Entities retry(Entities entities, String id, FailedEntityRecord failed, boolean logs) {
-        int slice = key.slotOf(id);
+        int slice = key.sliceOf(id);
         EntityRecord current = find(entities, id);
         Object state = failed.lastState();
         Entities next;
@@ -196,7 +196,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     }
 
     private @Nullable EntityRecord find(Entities entities, String id) {
-        return entities.find(key.slotOf(id), id);
+        return entities.find(key.sliceOf(id), id);
     }
 
     private EntityEvent retained(EntityEvent event) {

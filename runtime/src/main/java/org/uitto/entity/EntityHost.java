@@ -179,7 +179,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
             return importer.onForget(forget);
         }
         ListIds<Command> list = (ListIds<Command>) command;
-        int slice = list.after().map(key::slotOf).orElse(0);
+        int slice = list.after().map(key::sliceOf).orElse(0);
         return Effect().reply(list.replyTo(), entities.page(slice, list.after(), list.limit()));
     }
 }

@@ -30,7 +30,7 @@ final class EntityIdPager {
     /** Returns the page that starts after {@code after}, or the first page. */
     CompletionStage<EntityPage> page(Optional<String> after, int limit) {
         int first =
-                after.map(id -> SliceRange.of(key.slotOf(id), groups).number()).orElse(0);
+                after.map(id -> SliceRange.of(key.sliceOf(id), groups).number()).orElse(0);
         return from(first, after, List.of(), limit);
     }
 

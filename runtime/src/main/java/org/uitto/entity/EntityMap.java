@@ -13,7 +13,7 @@ final class EntityMap<V> {
     /** Slices are arranged in rows, so that an update copies one row instead of all slices. */
     private static final int ROWS = 32;
 
-    private static final int ROW_LENGTH = EntityTypeKey.SLOTS / ROWS;
+    private static final int ROW_LENGTH = EntityTypeKey.SLICES / ROWS;
 
     /** The map of a slice without entities. */
     private final SliceMap<V> empty;
@@ -76,7 +76,7 @@ final class EntityMap<V> {
         if (size != other.size) {
             return false;
         }
-        for (int slice = 0; slice < EntityTypeKey.SLOTS; slice++) {
+        for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
             if (slice(slice) != other.slice(slice) && !isEquivalentIn(slice, other, equivalent)) {
                 return false;
             }

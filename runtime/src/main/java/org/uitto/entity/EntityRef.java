@@ -74,7 +74,7 @@ public final class EntityRef<Command> {
     public <Reply> CompletionStage<Reply> read(
             Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return groups.ask(timeout, (count, remaining) -> {
-            SliceRange range = SliceRange.of(typeKey.slotOf(entityId), count);
+            SliceRange range = SliceRange.of(typeKey.sliceOf(entityId), count);
             return Stages.direct(Raft.get(system)
                     .read(
                             range.groupOf(typeKey),

@@ -80,7 +80,7 @@ final class EntityTimers<Command> {
 
     Effect<EntityEvent, Entities> onTimer(Entities entities, Ring<Command> fired) {
         String id = fired.entityId();
-        EntityRecord record = entities.find(key.slotOf(id), id);
+        EntityRecord record = entities.find(key.sliceOf(id), id);
         long now = clock.getAsLong();
         if (!(record instanceof TimedEntityRecord)) {
             return effects.none();

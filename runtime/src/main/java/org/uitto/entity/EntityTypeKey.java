@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
 @SuppressWarnings("UnusedTypeParameter") // It makes references to these entities type-safe.
 public record EntityTypeKey<Command>(String name) {
     /** The number of slices of an entity type, the same as in Pekko Persistence. */
-    public static final int SLOTS = 1024;
+    public static final int SLICES = 1024;
+
+    /** The former name of {@link #SLICES}. */
+    public static final int SLOTS = SLICES;
 
     private static final Pattern VALID_NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
@@ -41,11 +44,16 @@ public record EntityTypeKey<Command>(String name) {
      * Returns the slice of an entity, from 0 to 1,023. It never changes, and equals Pekko's slice for the entity's
      * persistence id.
      */
-    public int slotOf(String entityId) {
+    public int sliceOf(String entityId) {
         int hash = 31 * name.hashCode() + '|';
         for (int i = 0; i < entityId.length(); i++) {
             hash = 31 * hash + entityId.charAt(i);
         }
-        return Math.abs(hash % SLOTS);
+        return Math.abs(hash % SLICES);
+    }
+
+    /** The former name of {@link #sliceOf}. */
+    public int slotOf(String entityId) {
+        return sliceOf(entityId);
     }
 }

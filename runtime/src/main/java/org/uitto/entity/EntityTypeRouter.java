@@ -77,7 +77,7 @@ final class EntityTypeRouter {
     <Command> ActorRef<EntityCommand<Command>> hostOf(String entityId) {
         CompletableFuture<Integer> known = count;
         return known != null && hasSucceeded(known)
-                ? groupFor(SliceRange.of(key.slotOf(entityId), known.join())).narrow()
+                ? groupFor(SliceRange.of(key.sliceOf(entityId), known.join())).narrow()
                 : host();
     }
 
@@ -179,9 +179,9 @@ final class EntityTypeRouter {
 
     private int sliceOf(Object command) {
         if (command instanceof ShardingEnvelope<?> envelope) {
-            return key.slotOf(envelope.entityId());
+            return key.sliceOf(envelope.entityId());
         }
-        return command instanceof EntityCommand.Delete<?> delete ? key.slotOf(delete.entityId()) : 0;
+        return command instanceof EntityCommand.Delete<?> delete ? key.sliceOf(delete.entityId()) : 0;
     }
 
     /**

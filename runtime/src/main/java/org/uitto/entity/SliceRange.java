@@ -12,16 +12,16 @@ record SliceRange(int number, int groups) {
 
     /** Returns the range that contains {@code slice}. */
     static SliceRange of(int slice, int groups) {
-        return new SliceRange(((slice + 1) * groups - 1) / EntityTypeKey.SLOTS, groups);
+        return new SliceRange(((slice + 1) * groups - 1) / EntityTypeKey.SLICES, groups);
     }
 
     int firstSlice() {
-        return number * EntityTypeKey.SLOTS / groups;
+        return number * EntityTypeKey.SLICES / groups;
     }
 
     /** Returns the end of the range, exclusive. */
     int endSlice() {
-        return (number + 1) * EntityTypeKey.SLOTS / groups;
+        return (number + 1) * EntityTypeKey.SLICES / groups;
     }
 
     boolean contains(int slice) {

@@ -29,9 +29,9 @@ final class EntityEventStream {
 
     /** Throws an {@link IllegalArgumentException} if the slice range is invalid. */
     EntityEventStream(ActorSystem<?> system, EntityTypeKey<?> key, int minSlice, int maxSlice) {
-        if (minSlice < 0 || maxSlice < minSlice || maxSlice >= EntityTypeKey.SLOTS) {
+        if (minSlice < 0 || maxSlice < minSlice || maxSlice >= EntityTypeKey.SLICES) {
             throw new IllegalArgumentException("Invalid slice range " + minSlice + " to " + maxSlice
-                    + ": slices go from 0 to " + (EntityTypeKey.SLOTS - 1));
+                    + ": slices go from 0 to " + (EntityTypeKey.SLICES - 1));
         }
         this.system = system;
         this.key = key;
@@ -120,7 +120,7 @@ final class EntityEventStream {
 
     /** Filters out the host's internal events, such as timer deadlines. */
     private boolean isIncluded(EntityEvent event) {
-        int slice = key.slotOf(event.entityId());
+        int slice = key.sliceOf(event.entityId());
         boolean isUserEvent =
                 (event instanceof EntityEvent.Happened happened && !(happened.event() instanceof ImportedState))
                         || event instanceof EntityEvent.Deleted;

@@ -69,7 +69,7 @@ public final class Events {
     }
 
     /**
-     * Streams the events of the entities whose {@linkplain EntityTypeKey#slotOf slice} is in a range. The events of
+     * Streams the events of the entities whose {@linkplain EntityTypeKey#sliceOf slice} is in a range. The events of
      * each entity are in order, even if the range spans several {@linkplain org.uitto.entity.ClusterSharding#groups
      * groups}.
      *
@@ -102,7 +102,7 @@ public final class Events {
     /** Streams the events of one entity. This reads and filters all events of its group. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> eventsByEntityId(
             EntityTypeKey<?> typeKey, String entityId, EventOffset after) {
-        int slice = typeKey.slotOf(entityId);
+        int slice = typeKey.sliceOf(entityId);
         return eventsBySlices(typeKey, slice, slice, after)
                 .filter(envelope -> envelope.event().entityId().equals(entityId));
     }
@@ -110,7 +110,7 @@ public final class Events {
     /** Streams the events of one entity that are committed when the stream starts. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> currentEventsByEntityId(
             EntityTypeKey<?> typeKey, String entityId, EventOffset after) {
-        int slice = typeKey.slotOf(entityId);
+        int slice = typeKey.sliceOf(entityId);
         return currentEventsBySlices(typeKey, slice, slice, after)
                 .filter(envelope -> envelope.event().entityId().equals(entityId));
     }

@@ -71,7 +71,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /**
-     * Like {@link #of}, for a behavior that needs its actor system, such as that of {@code Entity.together}.
+     * Like {@link #of}, for a behavior that needs its actor system, such as that of {@code Entity.hostBehavior}.
      *
      * @param factory creates a new behavior for each replica
      */

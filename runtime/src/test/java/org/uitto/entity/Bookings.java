@@ -67,7 +67,7 @@ final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event
 
     static Rehearsal<EntityCommand<Command>, EntityEvent, Entities> host(
             ActorSystem<?> system, Version version, LongSupplier clock) {
-        var host = Entity.of(KEY, context -> new Bookings(version)).together(system);
+        var host = Entity.of(KEY, context -> new Bookings(version)).hostBehavior(system);
         ((HostingBehavior) host).useClock(clock);
         return Rehearsal.of(host);
     }

@@ -56,7 +56,7 @@ class EntityFailuresTest {
                                     context.getEntityId(),
                                     fault.get(),
                                     KIT.system().ignoreRef()))
-                    .together(KIT.system());
+                    .hostBehavior(KIT.system());
             handlers = Rehearsal.of(host);
             failures = ((HostingBehavior) host).failures().orElseThrow();
             state = handlers.emptyState();
@@ -233,7 +233,7 @@ class EntityFailuresTest {
                                     }
                                     return new Notebook(context.getEntityId(), Fault.NONE, system.ignoreRef());
                                 })
-                                .together(system))
+                                .hostBehavior(system))
                 .config(Notebook.REGISTRATIONS)
                 .clients(1)
                 .commands(

@@ -46,8 +46,8 @@ class EntityGroupCountTest {
 
     @Test
     void theEntitiesOfTheseTestsAreInDifferentGroups() {
-        assertEquals(0, SliceRange.of(Purse.KEY.slotOf(FIRST), 2).number());
-        assertEquals(1, SliceRange.of(Purse.KEY.slotOf(SECOND), 2).number());
+        assertEquals(0, SliceRange.of(Purse.KEY.sliceOf(FIRST), 2).number());
+        assertEquals(1, SliceRange.of(Purse.KEY.sliceOf(SECOND), 2).number());
     }
 
     @Test

@@ -45,7 +45,7 @@ class EntityHostTest {
     }
 
     private static Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> host(ActorTestKit kit) {
-        return Rehearsal.of(Purse.entity().together(kit.system()));
+        return Rehearsal.of(Purse.entity().hostBehavior(kit.system()));
     }
 
     private static EntityCommand<Purse.Command> put(String owner, long amount) {
@@ -60,7 +60,7 @@ class EntityHostTest {
     void usesTheSameSlicesAsPekko() {
         Persistence persistence = Persistence.get(SMALL_CACHE.system());
         for (String id : List.of("anna", "", "\u00e4\u20ac", "a|b", "0123456789012345678901234567890123456789")) {
-            assertEquals(persistence.sliceForPersistenceId("Purse|" + id), Purse.KEY.slotOf(id));
+            assertEquals(persistence.sliceForPersistenceId("Purse|" + id), Purse.KEY.sliceOf(id));
         }
     }
 
@@ -197,7 +197,7 @@ class EntityHostTest {
                     made.add(context.getEntityId());
                     return new Purse(context.getEntityId());
                 })
-                .together(LARGE_CACHE.system()));
+                .hostBehavior(LARGE_CACHE.system()));
         made.clear();
         Entities committed = host.emptyState();
         for (int i = 0; i < 5; i++) {
@@ -242,7 +242,7 @@ class EntityHostTest {
     @Test
     void acceptsAFactoryThatRequiresNumericIds() {
         Entity.of(Purse.KEY, context -> new Purse(Long.toString(Long.parseLong(context.getEntityId()))))
-                .together(SMALL_CACHE.system());
+                .hostBehavior(SMALL_CACHE.system());
     }
 
     @Test
@@ -257,7 +257,7 @@ class EntityHostTest {
 
     /** Returns three entities nested to {@code depth}. The flag changes their bytes, but not their equality. */
     private static Entities nested(ActorTestKit kit, int depth, boolean isLabelled) {
-        var host = Rehearsal.of(Entity.of(Box.KEY, context -> new Box()).together(kit.system()));
+        var host = Rehearsal.of(Entity.of(Box.KEY, context -> new Box()).hostBehavior(kit.system()));
         Entities all = host.emptyState();
         for (int i = 0; i < 3; i++) {
             all = host.handle(all, new ShardingEnvelope<>("box " + i, new Box.Fill(depth, isLabelled)))
@@ -314,7 +314,7 @@ class EntityHostTest {
         ActorTestKit unregistered = ActorTestKit.create();
         try {
             var refusal = assertThrows(
-                    ConfigurationException.class, () -> Purse.entity().together(unregistered.system()));
+                    ConfigurationException.class, () -> Purse.entity().hostBehavior(unregistered.system()));
             assertTrue(
                     String.valueOf(refusal.getMessage()).contains("\"org.uitto.entity.Purse$Coins\" = "),
                     refusal::getMessage);

@@ -26,7 +26,7 @@ import org.uitto.testkit.TestKitReport;
 /** Tests entities on simulated clusters, where they are almost always passivated between two commands. */
 class EntitySimulationTest {
     private static ReplicatedTestKit<EntityCommand<Purse.Command>, EntityEvent, Entities> purses() {
-        return ReplicatedTestKit.in("purses", system -> Purse.entity().together(system))
+        return ReplicatedTestKit.in("purses", system -> Purse.entity().hostBehavior(system))
                 .config(ConfigFactory.parseString("uitto.entities.awake = 1").withFallback(Purse.REGISTRATIONS));
     }
 

@@ -23,7 +23,7 @@ import org.uitto.testkit.TestKitReport;
 /** Tests entity timers on simulated groups, whose clocks start in 1970. */
 class EntityTimersTest {
     private static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> glasses() {
-        return ReplicatedTestKit.in("glasses", system -> Sandglass.entity().together(system))
+        return ReplicatedTestKit.in("glasses", system -> Sandglass.entity().hostBehavior(system))
                 .config(ConfigFactory.parseString("uitto.entities.awake = 2").withFallback(Sandglass.REGISTRATIONS));
     }
 

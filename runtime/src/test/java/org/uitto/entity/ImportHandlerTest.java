@@ -23,7 +23,7 @@ class ImportHandlerTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
 
     private final Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> host =
-            Rehearsal.of(Purse.entity().together(KIT.system()));
+            Rehearsal.of(Purse.entity().hostBehavior(KIT.system()));
 
     private Entities all = host.emptyState();
 

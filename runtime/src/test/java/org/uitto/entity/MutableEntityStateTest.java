@@ -60,7 +60,7 @@ class MutableEntityStateTest {
                         """).withFallback(ConfigFactory.load()));
         try {
             var host = Rehearsal.of(
-                    Entity.of(Accounts.KEY, context -> new Accounts()).together(kit.system()));
+                    Entity.of(Accounts.KEY, context -> new Accounts()).hostBehavior(kit.system()));
             Entities entities = host.emptyState();
             for (long balance = 100; balance <= 500; balance += 100) {
                 var outcome =

@@ -24,13 +24,13 @@ class SliceRangeTest {
                     .toList()) {
                 assertEquals(next, part.firstSlice());
                 next = part.endSlice();
-                assertTrue(next - part.firstSlice() - EntityTypeKey.SLOTS / groups <= 1, part::toString);
+                assertTrue(next - part.firstSlice() - EntityTypeKey.SLICES / groups <= 1, part::toString);
                 for (int slot = part.firstSlice(); slot < next; slot++) {
                     assertEquals(part, SliceRange.of(slot, groups));
                     assertTrue(part.contains(slot));
                 }
             }
-            assertEquals(EntityTypeKey.SLOTS, next);
+            assertEquals(EntityTypeKey.SLICES, next);
         }
     }
 

@@ -18,7 +18,7 @@ class WrongClockTest {
 
     private static void simulate(long seeds, Consumer<ScriptedRun<EntityCommand<Sandglass.Command>>> script) {
         ReplicatedTestKit.<EntityCommand<Sandglass.Command>, EntityEvent, Entities>in(
-                        "glasses", system -> Sandglass.entity().together(system))
+                        "glasses", system -> Sandglass.entity().hostBehavior(system))
                 .config(Sandglass.REGISTRATIONS)
                 .withoutExamination()
                 .script(script)

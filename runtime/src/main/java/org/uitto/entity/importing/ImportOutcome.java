@@ -55,4 +55,9 @@ public record ImportOutcome(
         return entities + " entities are complete, " + events + " events were imported, " + leftOut
                 + " entities were skipped" + (warnings.isEmpty() ? "" : ". Warnings: " + String.join(" ", warnings));
     }
+
+    /** Returns the number of entities that were not imported; the same as {@link #leftOut}. */
+    public long skipped() {
+        return leftOut;
+    }
 }

@@ -65,7 +65,7 @@ final class ImportTarget {
      */
     CompletionStage<ImportAnswer> ask(
             String entityId, Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
-        ActorRef<Object> group = groups.floorEntry(key.slotOf(entityId)).getValue();
+        ActorRef<Object> group = groups.floorEntry(key.sliceOf(entityId)).getValue();
         return withRetries(
                 system,
                 () -> Stages.of(system, AskPattern.ask(group, command::apply, timeout(system), system.scheduler())),

@@ -126,7 +126,7 @@ class ReadingTest {
                     .readiness(Duration.ofSeconds(1))
                     .toCompletableFuture()
                     .join();
-            readiness.obstacles().forEach(System.err::println);
+            readiness.reasons().forEach(System.err::println);
             exchange.sendResponseHeaders(readiness.isReady() ? 200 : 503, -1);
             exchange.close();
         });

@@ -136,7 +136,7 @@ final class OperatedCluster {
         cluster.start(
                 node,
                 Entity.of(Ledger.KEY, context -> new Ledger(invariants, node, context.getEntityId()))
-                        .together(system()),
+                        .hostBehavior(system()),
                 new NodeSettings(
                         first.isEmpty() ? Configuration.UNKNOWN : Configuration.of(first),
                         () -> platform.currentTimeMillis()

@@ -40,7 +40,7 @@ class AccountsTest {
         return ReplicatedTestKit.in(
                 "accounts",
                 system -> Entity.of(Account.KEY, context -> new Account(context.getEntityId()))
-                        .together(system));
+                        .hostBehavior(system));
     }
 
     @Test

@@ -42,7 +42,7 @@ final class EntitySimulation {
         return ReplicatedTestKit.in(
                         "diaries",
                         system -> Entity.of(TestEntity.KEY, context -> factory.get())
-                                .together(system))
+                                .hostBehavior(system))
                 .config(TestEntity.REGISTRATIONS)
                 .clients(4)
                 .commands(12, EntitySimulation::randomCommand)

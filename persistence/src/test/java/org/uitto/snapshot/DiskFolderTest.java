@@ -29,7 +29,7 @@ final class DiskFolderTest {
     Path folder = Path.of("");
 
     private SnapshotFiles open() throws IOException {
-        return SnapshotFiles.open(new DiskFolder(folder), Saves.SETTINGS, warning -> {
+        return SnapshotFiles.open(new DiskFolder(folder), StoreFixture.SETTINGS, warning -> {
             throw new AssertionError(warning);
         });
     }

@@ -14,24 +14,24 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A folder on a disk that keeps what was forced, and of the rest what a crash happens to leave. Each change is a step, and a
- * fault can be set for any step.
+ * A simulated folder. A crash preserves fsynced data and an arbitrary part of the rest. Each change is a step, and a
+ * fault can be injected at any step.
  */
 final class SimulatedFolder implements Folder {
-    /** What a crash leaves of what was not forced. */
-    enum Leaves {
+    /** The unsynced changes that survive a crash. */
+    enum Survivors {
         NOTHING,
         ALL,
-        /** Names as they were given, and what they name without the bytes that were not forced. */
+        /** All directory changes, but no unsynced file contents. */
         NAMES_ONLY,
         SOME
     }
 
-    /** What happens at the step that was chosen. */
+    /** The fault to inject at the chosen step. */
     enum Fault {
         /** The machine stops: that step and all later ones fail. */
         CRASH,
-        /** That step fails, and a write does half of what it should. */
+        /** That step fails; a write is half done. */
         IO_ERROR,
         /** That step fails as on a full disk, if it is a write; if not, it is done. */
         NO_SPACE
@@ -59,7 +59,7 @@ final class SimulatedFolder implements Folder {
         }
     }
 
-    /** Lets {@code kind} happen at the {@code step}th change from now on. */
+    /** Injects {@code kind} at the {@code step}th change from now. */
     void failAt(int step, Fault kind) {
         steps = 0;
         trace.clear();
@@ -87,23 +87,23 @@ final class SimulatedFolder implements Folder {
     }
 
     /** The disk after a restart of the machine. */
-    SimulatedFolder afterCrash(Leaves leaves, Random random) {
+    SimulatedFolder afterCrash(Survivors survivors, Random random) {
         SimulatedFolder after = new SimulatedFolder();
         Map<String, Content> left = new TreeMap<>(durableNames);
-        int kept = switch (leaves) {
+        int kept = switch (survivors) {
             case NOTHING -> 0;
             case ALL, NAMES_ONLY -> unforcedNames.size();
             case SOME -> random.nextInt(unforcedNames.size() + 1);
         };
         unforcedNames.subList(0, kept).forEach(change -> change.accept(left));
-        left.forEach((name, content) -> after.put(name, remains(content, leaves, random)));
+        left.forEach((name, content) -> after.put(name, remains(content, survivors, random)));
         return after;
     }
 
-    private static byte[] remains(Content content, Leaves leaves, Random random) {
+    private static byte[] remains(Content content, Survivors survivors, Random random) {
         byte[] bytes = content.current.toByteArray();
         int unforced = bytes.length - content.durableBytes;
-        return switch (leaves) {
+        return switch (survivors) {
             case ALL -> bytes;
             case NOTHING, NAMES_ONLY -> Arrays.copyOf(bytes, content.durableBytes);
             case SOME -> {
@@ -117,7 +117,7 @@ final class SimulatedFolder implements Folder {
         };
     }
 
-    /** The disk after a restart of the process alone, cache and all. */
+    /** Returns the disk after a process restart, which keeps the page cache. */
     SimulatedFolder afterKill() {
         isLocked = false;
         faultStep = Integer.MAX_VALUE;

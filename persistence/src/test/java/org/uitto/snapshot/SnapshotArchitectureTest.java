@@ -13,7 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
 final class SnapshotArchitectureTest {
     @ArchTest
-    static final ArchRule SNAPSHOTS_KNOW_NOTHING_ELSE_OF_UITTO = noClasses()
+    static final ArchRule SNAPSHOT_STORE_IS_STANDALONE = noClasses()
             .that()
             .resideInAPackage("org.uitto.snapshot..")
             .should()

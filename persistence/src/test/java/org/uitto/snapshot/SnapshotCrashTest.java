@@ -17,25 +17,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Stops the machine, or breaks the disk, at every single change that saving and deleting make to it. */
+/** Injects a crash or an I/O error at every disk operation of saving and deleting. */
 final class SnapshotCrashTest {
     private static final String LONG_STATE = "state ".repeat(50_000);
 
-    /** What was done with one persistence id, and what that allows to be found. */
+    /** Runs operations on one persistence id, and tracks the permitted outcomes. */
     private static final class Script {
-        /** What the newest may be, by the sequence number up to which it is asked for. */
+        /** The acknowledged snapshots by sequence number. */
         private final Map<Long, String> acknowledged = new TreeMap<>();
 
-        private Map<Long, String> underWay = Map.of();
+        private Map<Long, String> inProgress = Map.of();
         private final List<Exception> failures = new ArrayList<>();
 
         void run(SnapshotFiles store) {
-            attempt(with(1, "one"), () -> store.save("a", 1, 10, Saves.content("one")));
-            attempt(with(2, LONG_STATE), () -> store.save("a", 2, 20, Saves.content(LONG_STATE)));
-            attempt(with(2, "two again"), () -> store.save("a", 2, 20, Saves.content("two again")));
-            attempt(with(5, "five"), () -> store.save("a", 5, 50, Saves.content("five")));
+            attempt(with(1, "one"), () -> store.save("a", 1, 10, StoreFixture.content("one")));
+            attempt(with(2, LONG_STATE), () -> store.save("a", 2, 20, StoreFixture.content(LONG_STATE)));
+            attempt(with(2, "two again"), () -> store.save("a", 2, 20, StoreFixture.content("two again")));
+            attempt(with(5, "five"), () -> store.save("a", 5, 50, StoreFixture.content("five")));
             attempt(without(2), () -> store.delete("a", key -> key.sequenceNr() <= 2));
-            attempt(with(6, "six"), () -> store.save("a", 6, 5, Saves.content("six")));
+            attempt(with(6, "six"), () -> store.save("a", 6, 5, StoreFixture.content("six")));
         }
 
         private Map<Long, String> with(long sequenceNr, String text) {
@@ -59,19 +59,20 @@ final class SnapshotCrashTest {
                 acknowledged.clear();
                 acknowledged.putAll(after);
             } catch (IOException | SnapshotNotSavedException e) {
-                underWay = after;
+                inProgress = after;
                 failures.add(e);
             }
         }
 
-        /** Each snapshot is as it was before or after what was under way. */
+        /** Checks that each snapshot is in its state before or after the interrupted operation. */
         void check(SnapshotFiles store, String when) throws IOException {
             for (long sequenceNr = 1; sequenceNr <= 6; sequenceNr++) {
                 long exactly = sequenceNr;
                 Optional<String> found =
-                        store.load("a", key -> key.sequenceNr() == exactly).map(Saves::text);
+                        store.load("a", key -> key.sequenceNr() == exactly).map(StoreFixture::text);
                 Optional<String> before = Optional.ofNullable(acknowledged.get(sequenceNr));
-                Optional<String> after = underWay.isEmpty() ? before : Optional.ofNullable(underWay.get(sequenceNr));
+                Optional<String> after =
+                        inProgress.isEmpty() ? before : Optional.ofNullable(inProgress.get(sequenceNr));
                 assertTrue(
                         found.equals(before) || found.equals(after),
                         when + ", sequence number " + sequenceNr + ": " + found.map(String::length));
@@ -79,7 +80,7 @@ final class SnapshotCrashTest {
         }
     }
 
-    /** Something done with a store. */
+    /** A store operation. */
     @FunctionalInterface
     private interface Step {
         void run() throws IOException;
@@ -89,14 +90,14 @@ final class SnapshotCrashTest {
         SimulatedFolder folder = new SimulatedFolder();
         folder.failAt(Integer.MAX_VALUE, SimulatedFolder.Fault.CRASH);
         Script script = new Script();
-        script.run(new Saves(folder).store);
+        script.run(new StoreFixture(folder).store);
         assertEquals(List.of(), script.failures);
         return folder.trace();
     }
 
     @ParameterizedTest
     @EnumSource
-    void nothingSavedIsLostInACrashAtAnyStep(SimulatedFolder.Leaves leaves) throws IOException {
+    void nothingSavedIsLostInACrashAtAnyStep(SimulatedFolder.Survivors leaves) throws IOException {
         int steps = wholeRun().size();
 
         for (int step = 1; step <= steps; step++) {
@@ -105,12 +106,12 @@ final class SnapshotCrashTest {
                 folder.failAt(step, SimulatedFolder.Fault.CRASH);
                 Script script = runUntilFailure(folder);
 
-                Saves restarted = new Saves(folder.afterCrash(leaves, new Random(seed)));
+                StoreFixture restarted = new StoreFixture(folder.afterCrash(leaves, new Random(seed)));
 
                 String when = "crash at step " + step + ", seed " + seed;
                 script.check(restarted.store, when);
                 assertEquals(List.of(), restarted.warnings, when);
-                checkStaysAsFound(restarted, when);
+                checkSurvivesAnotherCrash(restarted, when);
             }
         }
     }
@@ -118,7 +119,7 @@ final class SnapshotCrashTest {
     private static Script runUntilFailure(SimulatedFolder folder) {
         Script script = new Script();
         try {
-            Saves saves = new Saves(folder);
+            StoreFixture saves = new StoreFixture(folder);
             script.run(saves.store);
         } catch (IOException e) {
             script.failures.add(e);
@@ -126,14 +127,15 @@ final class SnapshotCrashTest {
         return script;
     }
 
-    /** What is found after one crash is found after the next, even if nothing but what was forced is left. */
-    private static void checkStaysAsFound(Saves restarted, String when) throws IOException {
+    /** Checks that the contents after one crash survive another that keeps only fsynced data. */
+    private static void checkSurvivesAnotherCrash(StoreFixture restarted, String when) throws IOException {
         List<Long> sequenceNrs = LongStream.rangeClosed(1, 6).boxed().toList();
         List<Optional<String>> found = new ArrayList<>();
         for (long sequenceNr : sequenceNrs) {
             found.add(restarted.loadUpTo("a", sequenceNr));
         }
-        Saves again = new Saves(restarted.folder.afterCrash(SimulatedFolder.Leaves.NOTHING, new Random(0)));
+        StoreFixture again =
+                new StoreFixture(restarted.folder.afterCrash(SimulatedFolder.Survivors.NOTHING, new Random(0)));
         for (long sequenceNr : sequenceNrs) {
             assertEquals(found.get((int) sequenceNr - 1), again.loadUpTo("a", sequenceNr), when);
         }
@@ -146,15 +148,15 @@ final class SnapshotCrashTest {
     @EnumSource(
             value = SimulatedFolder.Fault.class,
             names = {"IO_ERROR", "NO_SPACE"})
-    void aFailureAtAnyStepFailsThatOneAndLeavesTheOthers(SimulatedFolder.Fault fault) throws IOException {
+    void failureAtAnyStepAffectsOnlyThatOperation(SimulatedFolder.Fault fault) throws IOException {
         List<String> steps = wholeRun();
 
         for (int step = 1; step <= steps.size(); step++) {
             SimulatedFolder folder = new SimulatedFolder();
             folder.failAt(step, fault);
-            Saves saves;
+            StoreFixture saves;
             try {
-                saves = new Saves(folder);
+                saves = new StoreFixture(folder);
             } catch (IOException e) {
                 continue;
             }
@@ -165,17 +167,17 @@ final class SnapshotCrashTest {
             script.check(saves.store, when);
             boolean isSaveFailed = script.failures.stream().anyMatch(SnapshotNotSavedException.class::isInstance);
             if (isSaveFailed) {
-                script.underWay = Map.of();
+                script.inProgress = Map.of();
                 script.check(saves.store, when + ": what failed is not used");
                 assertFalse(folder.list().stream().anyMatch(name -> name.endsWith(FileNames.WRITING)), when);
-                script.check(new Saves(folder.afterKill()).store, when + ", after a restart");
+                script.check(new StoreFixture(folder.afterKill()).store, when + ", after a restart");
             }
         }
     }
 
     @Test
-    void aFailedForceFailsTheSaveAndItsFileIsNeverUsed() throws IOException {
-        Saves saves = new Saves();
+    void failedFsyncFailsTheSaveAndDiscardsItsFile() throws IOException {
+        StoreFixture saves = new StoreFixture();
         saves.save("a", 1, "one");
         saves.folder.failAt(stepOf("force 2.writing"), SimulatedFolder.Fault.IO_ERROR);
 
@@ -189,9 +191,9 @@ final class SnapshotCrashTest {
         assertEquals(Optional.of("two"), saves.load("a"));
     }
 
-    /** Which step of the second save it is. */
+    /** Returns the number of this step within the second save. */
     private static int stepOf(String what) throws IOException {
-        Saves saves = new Saves();
+        StoreFixture saves = new StoreFixture();
         saves.save("a", 1, "one");
         saves.folder.failAt(Integer.MAX_VALUE, SimulatedFolder.Fault.CRASH);
         saves.save("a", 2, "two");
@@ -201,20 +203,20 @@ final class SnapshotCrashTest {
     @Test
     void aFailedRenameKeepsTheEarlierOneOfTheSameSequenceNumber() throws IOException {
         for (String what : List.of("rename 2.writing", "force folder")) {
-            Saves saves = new Saves();
+            StoreFixture saves = new StoreFixture();
             saves.save("a", 2, "earlier");
             saves.folder.failAt(stepOf(what), SimulatedFolder.Fault.IO_ERROR);
 
             assertThrows(SnapshotNotSavedException.class, () -> saves.save("a", 2, "later"), what);
 
             assertEquals(Optional.of("earlier"), saves.load("a"), what);
-            assertEquals(Optional.of("earlier"), new Saves(saves.folder.afterKill()).load("a"), what);
+            assertEquals(Optional.of("earlier"), new StoreFixture(saves.folder.afterKill()).load("a"), what);
         }
     }
 
     @Test
-    void aFullDiskFailsTheSaveAndTakesNoRoom() throws IOException {
-        Saves saves = new Saves();
+    void fullDiskFailsTheSaveAndLeavesNoFile() throws IOException {
+        StoreFixture saves = new StoreFixture();
         saves.save("a", 1, "one");
         saves.folder.failAt(3, SimulatedFolder.Fault.NO_SPACE);
 

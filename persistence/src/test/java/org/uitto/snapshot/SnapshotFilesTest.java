@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SnapshotFilesTest {
     @Test
-    void theNewestThatIsWantedIsLoaded() throws IOException {
-        Saves saves = new Saves();
+    void loadsTheNewestMatchingSnapshot() throws IOException {
+        StoreFixture saves = new StoreFixture();
         for (int sequenceNr : new int[] {5, 9, 100}) {
             saves.save("a", sequenceNr, "a" + sequenceNr);
         }
@@ -24,18 +24,18 @@ final class SnapshotFilesTest {
         assertEquals(Optional.of("a9"), saves.loadUpTo("a", 99));
         assertEquals(
                 Optional.of("a5"),
-                saves.store.load("a", key -> key.timestampMillis() <= 5000).map(Saves::text));
+                saves.store.load("a", key -> key.timestampMillis() <= 5000).map(StoreFixture::text));
         assertEquals(Optional.empty(), saves.loadUpTo("a", 4));
         assertEquals(Optional.empty(), saves.load("b"));
         assertEquals(Optional.of("a100"), saves.reopened().load("a"));
     }
 
     @Test
-    void theLaterOfTwoWithOneSequenceNumberReplacesTheEarlierWhateverTheClockSays() throws IOException {
-        Saves saves = new Saves();
-        saves.store.save("a", 7, 2000, Saves.content("first"));
-        saves.store.save("a", 7, 2000, Saves.content("same millisecond"));
-        saves.store.save("a", 7, 1000, Saves.content("clock set back"));
+    void sameSequenceNumberReplacesRegardlessOfTimestamp() throws IOException {
+        StoreFixture saves = new StoreFixture();
+        saves.store.save("a", 7, 2000, StoreFixture.content("first"));
+        saves.store.save("a", 7, 2000, StoreFixture.content("same millisecond"));
+        saves.store.save("a", 7, 1000, StoreFixture.content("clock set back"));
 
         assertEquals(Optional.of("clock set back"), saves.load("a"));
         assertEquals(1, saves.folder.snapshots().size());
@@ -43,18 +43,18 @@ final class SnapshotFilesTest {
     }
 
     @Test
-    void ofTwoInShortSuccessionTheNewestWins() throws IOException {
-        Saves saves = new Saves();
-        saves.store.save("a", 7, 1000, Saves.content("older"));
-        saves.store.save("a", 8, 1000, Saves.content("newer"));
+    void higherSequenceNumberWinsAtEqualTimestamps() throws IOException {
+        StoreFixture saves = new StoreFixture();
+        saves.store.save("a", 7, 1000, StoreFixture.content("older"));
+        saves.store.save("a", 8, 1000, StoreFixture.content("newer"));
 
         assertEquals(Optional.of("newer"), saves.load("a"));
         assertEquals(Optional.of("older"), saves.loadUpTo("a", 7));
     }
 
     @Test
-    void deletesWhatIsAskedAndNothingElse() throws IOException {
-        Saves saves = new Saves();
+    void deletesOnlyMatchingSnapshots() throws IOException {
+        StoreFixture saves = new StoreFixture();
         for (int sequenceNr = 1; sequenceNr <= 5; sequenceNr++) {
             saves.save("a", sequenceNr, "a" + sequenceNr);
             saves.save("b", sequenceNr, "b" + sequenceNr);
@@ -90,7 +90,7 @@ final class SnapshotFilesTest {
                 "a-1-2-3.snapshot"
             })
     void aPersistenceIdMayBeAnything(String persistenceId) throws IOException {
-        Saves saves = new Saves();
+        StoreFixture saves = new StoreFixture();
         for (String other : List.of("?", "??", persistenceId + "x", persistenceId + " ", "x" + persistenceId)) {
             if (!other.equals(persistenceId)) {
                 saves.save(other, 2, "other");
@@ -106,8 +106,8 @@ final class SnapshotFilesTest {
     }
 
     @Test
-    void persistenceIdsThatDifferOnlyInCaseOrFarBehindAreApart() throws IOException {
-        Saves saves = new Saves();
+    void distinguishesIdsByCaseAndAfterALongPrefix() throws IOException {
+        StoreFixture saves = new StoreFixture();
         String stem = "x".repeat(100_000);
         List<String> ids = List.of("order", "Order", "ORDER", stem + "a", stem + "b");
         ids.forEach(id -> saves.save(id, 1, "state of " + id));
@@ -124,22 +124,22 @@ final class SnapshotFilesTest {
     }
 
     @Test
-    void anEmptySnapshotIsOne() throws IOException {
-        Saves saves = new Saves();
+    void storesAnEmptySnapshot() throws IOException {
+        StoreFixture saves = new StoreFixture();
         saves.save("a", 0, "");
 
         assertEquals(Optional.of(""), saves.reopened().load("a"));
     }
 
     @Test
-    void whatWasBeingWrittenIsRemovedAtTheStart() throws IOException {
-        Saves saves = new Saves();
+    void removesPartialFilesAtStartup() throws IOException {
+        StoreFixture saves = new StoreFixture();
         saves.save("a", 1, "a1");
         saves.folder.put("17.writing", new byte[] {1});
         saves.folder.put("identity.writing", new byte[] {1});
         saves.folder.put("someone-elses", new byte[] {1});
 
-        Saves again = saves.reopened();
+        StoreFixture again = saves.reopened();
 
         assertEquals(
                 List.of(again.file("a", 1), "identity", "someone-elses"),
@@ -149,45 +149,45 @@ final class SnapshotFilesTest {
 
     @Test
     void anotherOwnersFolderIsRefused() throws IOException {
-        Saves saves = new Saves();
+        StoreFixture saves = new StoreFixture();
         saves.store.close();
 
         SnapshotRefusedException refused = assertThrows(
                 SnapshotRefusedException.class,
-                () -> new Saves(saves.folder, new StoreSettings("other", new UUID(3, 4), 0, true)));
+                () -> new StoreFixture(saves.folder, new StoreSettings("other", new UUID(3, 4), 0, true)));
 
         assertTrue(refused.getMessage().contains("belong to \"owner\", not to \"other\""), refused.getMessage());
-        new Saves(saves.folder, new StoreSettings("", new UUID(3, 4), 0, true)).store.close();
-        new Saves(saves.folder).store.close();
+        new StoreFixture(saves.folder, new StoreSettings("", new UUID(3, 4), 0, true)).store.close();
+        new StoreFixture(saves.folder).store.close();
     }
 
     @Test
-    void aFolderWithoutOwnerBecomesTheFirstOnesThatIsNamed() throws IOException {
+    void firstNamedOwnerClaimsAnUnownedFolder() throws IOException {
         SimulatedFolder folder = new SimulatedFolder();
-        Saves nobodys = new Saves(folder, new StoreSettings("", Saves.STORE_ID, 0, true));
-        nobodys.save("a", 1, "a1");
-        nobodys.store.close();
+        StoreFixture unowned = new StoreFixture(folder, new StoreSettings("", StoreFixture.STORE_ID, 0, true));
+        unowned.save("a", 1, "a1");
+        unowned.store.close();
 
-        Saves claimed = new Saves(folder);
+        StoreFixture claimed = new StoreFixture(folder);
 
         assertEquals(Optional.of("a1"), claimed.load("a"));
         claimed.store.close();
         assertThrows(
                 SnapshotRefusedException.class,
-                () -> new Saves(folder, new StoreSettings("other", new UUID(3, 4), 0, true)));
+                () -> new StoreFixture(folder, new StoreSettings("other", new UUID(3, 4), 0, true)));
     }
 
     @Test
     void aFolderThatIsOpenIsRefused() throws IOException {
-        Saves saves = new Saves();
+        StoreFixture saves = new StoreFixture();
 
-        assertThrows(SnapshotRefusedException.class, () -> new Saves(saves.folder));
+        assertThrows(SnapshotRefusedException.class, () -> new StoreFixture(saves.folder));
     }
 
     @Test
     void aSnapshotThatWouldTakeFromTheReserveIsNotSaved() throws IOException {
         SimulatedFolder folder = new SimulatedFolder();
-        Saves saves = new Saves(folder, new StoreSettings("owner", Saves.STORE_ID, 1000, true));
+        StoreFixture saves = new StoreFixture(folder, new StoreSettings("owner", StoreFixture.STORE_ID, 1000, true));
         saves.save("a", 1, "a1");
         long size = folder.get(saves.file("a", 1)).length;
         folder.failAt(Integer.MAX_VALUE, SimulatedFolder.Fault.CRASH);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.ChildJvm;
 
-/** Kills a saving process in the middle of it, again and again on the same data. */
+/** Repeatedly kills a process while it saves snapshots to the same store. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SnapshotKillTest {
     /** {@code -Plong -Dkill.rounds=200} for a long run. */
@@ -58,17 +58,17 @@ final class SnapshotKillTest {
         }
     }
 
-    /** Lets the process acknowledge {@code lines} lines and kills it wherever it is then. */
+    /** Kills the process after it has acknowledged {@code lines} lines. */
     private void saveAndKill(int round, int lines, long[] acknowledged) throws IOException, InterruptedException {
         Process process = ChildJvm.start(KilledSaver.class, Map.of(), folder.toString(), Integer.toString(round));
-        AtomicBoolean hasBegun = new AtomicBoolean();
+        AtomicBoolean hasStarted = new AtomicBoolean();
         ChildJvm.killAfter(lines, process, line -> {
             String[] words = line.split(" ", -1);
             if (words.length == 3 && !words[2].isEmpty()) {
                 int id = Integer.parseInt(words[1]);
                 acknowledged[id] = Math.max(acknowledged[id], Long.parseLong(words[2]));
             }
-            if (!hasBegun.getAndSet(true)) {
+            if (!hasStarted.getAndSet(true)) {
                 refusedWhileItRuns(process.pid());
             }
         });

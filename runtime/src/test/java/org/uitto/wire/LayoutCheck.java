@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 
-/** What every layout must stand: its golden bytes, each truncation of them, and bytes changed by chance. */
+/** Checks a serializer against golden bytes, every truncation of them, and random corruption. */
 public final class LayoutCheck {
     private static final int MUTATIONS = 20_000;
     private static final long ALLOWED_BYTES = 256 * 1024;
@@ -25,7 +25,7 @@ public final class LayoutCheck {
         this.codec = codec;
     }
 
-    /** That {@code value} stands as {@code hex} under {@code id}, and can be read again. */
+    /** Asserts that {@code value} is serialized as {@code hex} under {@code id}, and can be read back. */
     public void golden(Object value, int id, String hex) throws KryoSerializationException {
         assertEquals(hex, HexFormat.of().formatHex(codec.toBytes(value)));
         assertEquals(id, codec.idOf(value));
@@ -33,7 +33,7 @@ public final class LayoutCheck {
         assertEquals(value, codec.fromBytes(id, bytes, 0, bytes.length));
     }
 
-    /** That a part of {@code value} is an error, each part. */
+    /** Asserts that every truncation of the serialized {@code value} is rejected. */
     public void truncations(Object value) throws KryoSerializationException {
         byte[] bytes = codec.toBytes(value);
         for (int length = 0; length < bytes.length; length++) {
@@ -42,7 +42,7 @@ public final class LayoutCheck {
         assertTrue(isRefused(value, Arrays.copyOf(bytes, bytes.length + 1)), "one byte too many");
     }
 
-    /** That whatever is read from damaged bytes of {@code value} is an error or a value, at no great cost. */
+    /** Asserts that corrupt bytes of {@code value} give an error or a value, with bounded allocation. */
     public void mutations(Object value, long seed) throws KryoSerializationException {
         byte[] bytes = codec.toBytes(value);
         SplittableRandom random = new SplittableRandom(seed);

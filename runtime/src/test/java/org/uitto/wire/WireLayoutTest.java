@@ -64,7 +64,7 @@ import org.uitto.node.NodeHub.StillQuiescent;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.SenderInfo;
 
-/** What nodes say to each other as bytes. Nodes of other versions read and write these: a layout that changes needs another id. */
+/** Tests the wire format. Nodes of other versions read and write these bytes, so a changed encoding needs a new id. */
 class WireLayoutTest {
     private static final int PEER_ENVELOPE = 110;
     private static final int MERGED = 111;
@@ -79,7 +79,7 @@ class WireLayoutTest {
     private static final NodeIncarnation START = new NodeIncarnation(new StorageId(0x55), 7, 0x0a0b0c0d);
     private static final String START_BYTES = "5500000000000000" + "07" + "0d0c0b0a";
 
-    /** Group "group", the start, contact "n1:7". */
+    /** Group "group", the incarnation, contact "n1:7". */
     private static final String HEAD = "67726f75f0" + START_BYTES + "6e313ab7";
 
     private static final ActorTestKit KIT =
@@ -152,15 +152,14 @@ class WireLayoutTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    @DisplayName("L4 a message stands in the bytes in which it was first written")
-    void aMessageStandsInTheBytesInWhichItWasFirstWritten(PeerMessage message, String hex)
-            throws KryoSerializationException {
+    @DisplayName("L4 the encoding of a message is stable")
+    void messageEncodingIsStable(PeerMessage message, String hex) throws KryoSerializationException {
         check.golden(envelope(message), PEER_ENVELOPE, HEAD + hex);
     }
 
     @Test
-    @DisplayName("L4 what a message says of its sender's group is passed over by version 0.1, or not sent to it")
-    void whatAMessageSaysOfItsSendersGroupStandsInItsBytes() throws KryoSerializationException {
+    @DisplayName("L4 the sender's group identity is ignored by version 0.1, or not sent to it")
+    void senderInfoEncodingIsStable() throws KryoSerializationException {
         Heartbeat heartbeat = new Heartbeat(5, N1, 2, 3, true);
         GroupId group = new GroupId("group");
         GroupIdentity identity = new GroupIdentity(0x77);
@@ -184,14 +183,14 @@ class WireLayoutTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 127, 128, 16_383, 16_384, 1L << 40})
-    void aStartOfAnyNumberIsReadAsItWasWritten(long incarnation) throws KryoSerializationException {
+    void anyIncarnationNumberRoundTrips(long incarnation) throws KryoSerializationException {
         NodeIncarnation start = new NodeIncarnation(new StorageId(0x55), incarnation, 1);
-        for (SenderInfo allegiance : List.of(
+        for (SenderInfo senderInfo : List.of(
                 SenderInfo.UNAWARE,
                 SenderInfo.SILENT,
                 SenderInfo.declaring(Optional.of(new GroupIdentity(-1))).withVersion(200))) {
             PeerEnvelope envelope =
-                    new PeerEnvelope(new GroupId("g"), start, "n1:7", new HeartbeatReply(5, N1, 3, false), allegiance);
+                    new PeerEnvelope(new GroupId("g"), start, "n1:7", new HeartbeatReply(5, N1, 3, false), senderInfo);
             KryoCodec codec = KryoCodec.get(KIT.system());
             byte[] bytes = codec.toBytes(envelope);
 
@@ -200,8 +199,8 @@ class WireLayoutTest {
     }
 
     @Test
-    @DisplayName("L4 heartbeats of several groups stand one behind the other")
-    void heartbeatsOfSeveralGroupsStandOneBehindTheOther() throws KryoSerializationException {
+    @DisplayName("L4 heartbeats of several groups are encoded consecutively")
+    void mergedHeartbeatsAreEncodedConsecutively() throws KryoSerializationException {
         Merged two = new Merged(
                 List.of(envelope(new Heartbeat(5, N1, 2, 3, false)), envelope(new HeartbeatReply(5, N1, 3, false))));
 
@@ -212,22 +211,22 @@ class WireLayoutTest {
     }
 
     @Test
-    @DisplayName("L4 what is said of quiescent groups stands in the bytes in which it was first written")
-    void whatIsSaidOfQuiescentGroupsStandsInItsBytes() throws KryoSerializationException {
+    @DisplayName("L4 the encoding of quiescence messages is stable")
+    void quiescenceMessageEncodingIsStable() throws KryoSerializationException {
         Contact b = new Contact("b", 1);
         QuiescentGroup group = new QuiescentGroup(new GroupId("group"), new Quiescent(N1, 5, 300));
-        QuiescentGroups told = new QuiescentGroups(b, new Contact("c", 1), 0x0102, 2, List.of(group));
+        QuiescentGroups list = new QuiescentGroups(b, new Contact("c", 1), 0x0102, 2, List.of(group));
         StillQuiescent still = new StillQuiescent(b, new Contact("c", 1), -1);
         QuiescentGroupsHeard heard = new QuiescentGroupsHeard(b, 0x0102, true, List.of(new GroupId("group")));
 
         check.golden(
-                told,
+                list,
                 QUIESCENT_GROUPS,
                 "623ab1" + "633ab1" + "0201000000000000" + "02" + "01" + "67726f75f0" + "6eb1" + "05" + "ac02");
         check.golden(still, STILL_QUIESCENT, "623ab1" + "633ab1" + "ffffffffffffffff");
         check.golden(heard, QUIESCENT_GROUPS_HEARD, "623ab1" + "0201000000000000" + "01" + "01" + "67726f75f0");
-        check.truncations(told);
-        check.mutations(told, QUIESCENT_GROUPS);
+        check.truncations(list);
+        check.mutations(list, QUIESCENT_GROUPS);
         check.truncations(still);
         check.mutations(still, STILL_QUIESCENT);
         check.truncations(heard);
@@ -235,7 +234,7 @@ class WireLayoutTest {
     }
 
     @Test
-    void aClockMessageKeepsItsBytes() throws KryoSerializationException {
+    void clockMessageEncodingIsStable() throws KryoSerializationException {
         ClockMessage reply = new ClockMessage(new Contact("b", 1), -1, Map.of(new Contact("c", 1), 0x0102L));
 
         check.golden(reply, 119, "623ab1" + "ffffffffffffffff" + "01" + "633ab1" + "0201000000000000");
@@ -244,8 +243,8 @@ class WireLayoutTest {
     }
 
     @Test
-    @DisplayName("L4 the question for groups and its answer stand in the bytes in which they were first written")
-    void theQuestionForGroupsAndItsAnswerStandInTheirBytes() throws KryoSerializationException {
+    @DisplayName("L4 the encoding of the group list request and its reply is stable")
+    void groupListEncodingIsStable() throws KryoSerializationException {
         ActorRef<Groups> asker = ActorRefResolver.get(KIT.system()).resolveActorRef("pekko://s@h:1/user/p#1");
         String ref = "70656b6b6f3a2f2f7340683a312f757365722f7023b1";
         ListGroups first = new ListGroups(Optional.empty(), asker);
@@ -269,7 +268,7 @@ class WireLayoutTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void damagedBytesAreAnErrorOrAMessage(PeerMessage message, String hex) throws KryoSerializationException {
+    void corruptBytesGiveAnErrorOrAMessage(PeerMessage message, String hex) throws KryoSerializationException {
         check.mutations(envelope(message), hex.hashCode());
     }
 
@@ -281,7 +280,7 @@ class WireLayoutTest {
                 HEAD + "0505" + "6eb1" + "04ac02" + "ab02" + "ffffffff0f", // More batches than there can be.
                 HEAD + "0505" + "6eb1" + "04ac02" + "ab02" + "01" + "0000" + "01" + "05" + "0000000000" // Entry 0/0.
             })
-    void whatNobodyHasWrittenIsAnError(String hex) {
+    void rejectsMalformedMessages(String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
 
         assertThrows(

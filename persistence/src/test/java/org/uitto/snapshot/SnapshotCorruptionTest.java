@@ -15,12 +15,12 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class SnapshotDamageTest {
-    private Saves saves = opened();
+final class SnapshotCorruptionTest {
+    private StoreFixture saves = opened();
 
-    private static Saves opened() {
+    private static StoreFixture opened() {
         try {
-            return new Saves();
+            return new StoreFixture();
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -34,28 +34,28 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void everyFlippedBitIsFound() throws IOException {
+    void detectsEveryFlippedBit() throws IOException {
         String name = saves.file("a", 2);
-        byte[] sound = saves.folder.get(name);
+        byte[] intact = saves.folder.get(name);
 
-        for (int at = 0; at < sound.length; at++) {
+        for (int at = 0; at < intact.length; at++) {
             for (int bit = 0; bit < Byte.SIZE; bit++) {
-                byte[] damaged = sound.clone();
+                byte[] damaged = intact.clone();
                 damaged[at] ^= (byte) (1 << bit);
                 saves.folder.put(name, damaged);
                 assertEquals(Optional.of("the first state"), saves.load("a"), "bit " + bit + " of byte " + at);
             }
         }
-        assertEquals(sound.length * Byte.SIZE, saves.warnings.size());
+        assertEquals(intact.length * Byte.SIZE, saves.warnings.size());
     }
 
     @Test
-    void everyByteThatIsAnotherIsFound() throws IOException {
+    void detectsEveryInvertedByte() throws IOException {
         String name = saves.file("a", 2);
-        byte[] sound = saves.folder.get(name);
+        byte[] intact = saves.folder.get(name);
 
-        for (int at = 0; at < sound.length; at++) {
-            byte[] damaged = sound.clone();
+        for (int at = 0; at < intact.length; at++) {
+            byte[] damaged = intact.clone();
             damaged[at] = (byte) ~damaged[at];
             saves.folder.put(name, damaged);
             assertEquals(Optional.of("the first state"), saves.load("a"), "byte " + at);
@@ -63,21 +63,21 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void everyTruncationAndEveryAdditionIsFound() throws IOException {
+    void detectsEveryTruncationAndExtension() throws IOException {
         String name = saves.file("a", 2);
-        byte[] sound = saves.folder.get(name);
+        byte[] intact = saves.folder.get(name);
 
-        for (int length = 0; length <= 2 * sound.length; length++) {
-            saves.folder.put(name, Arrays.copyOf(sound, length));
-            String expected = length == sound.length ? "the second state" : "the first state";
-            assertEquals(Optional.of(expected), saves.load("a"), "length " + length + " of " + sound.length);
+        for (int length = 0; length <= 2 * intact.length; length++) {
+            saves.folder.put(name, Arrays.copyOf(intact, length));
+            String expected = length == intact.length ? "the second state" : "the first state";
+            assertEquals(Optional.of(expected), saves.load("a"), "length " + length + " of " + intact.length);
         }
     }
 
     @Test
-    void theWarningNamesTheFileTheDamageAndWhatIsUsedInstead() throws IOException {
+    void warningNamesTheFileTheCauseAndTheFallback() throws IOException {
         String name = saves.file("a", 2);
-        saves.damage(name);
+        saves.corrupt(name);
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
 
@@ -89,8 +89,8 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void damageAloneIsAnErrorAndNotAnEmptyAnswer() throws IOException {
-        saves.damage(saves.file("a", 1));
+    void loadFailsIfAllMatchingSnapshotsAreCorrupt() throws IOException {
+        saves.corrupt(saves.file("a", 1));
         saves.folder.put(saves.file("a", 2), new byte[0]);
 
         SnapshotDamagedException damaged = assertThrows(SnapshotDamagedException.class, () -> saves.load("a"));
@@ -102,21 +102,22 @@ final class SnapshotDamageTest {
                 damaged.getMessage().contains(saves.file("a", 2) + ": it is only 0 bytes long"), damaged.getMessage());
         assertEquals(Optional.of("the state of another"), saves.load("b"));
         assertThrows(SnapshotDamagedException.class, () -> saves.loadUpTo("a", 1));
-        assertEquals(Optional.empty(), saves.loadUpTo("a", 0), "none is wanted, so none is damaged");
+        assertEquals(Optional.empty(), saves.loadUpTo("a", 0), "no snapshot matches, so corruption is irrelevant");
     }
 
     @Test
-    void damageIsNotSkippedIfThatIsNotWanted() throws IOException {
+    void corruptSnapshotFailsTheLoadIfSkippingIsOff() throws IOException {
         saves.store.close();
-        Saves strict = new Saves(saves.folder, new StoreSettings("owner", Saves.STORE_ID, 0, false));
-        strict.damage(strict.file("a", 2));
+        StoreFixture strict =
+                new StoreFixture(saves.folder, new StoreSettings("owner", StoreFixture.STORE_ID, 0, false));
+        strict.corrupt(strict.file("a", 2));
 
         assertThrows(SnapshotDamagedException.class, () -> strict.load("a"));
         assertEquals(Optional.of("the first state"), strict.loadUpTo("a", 1));
     }
 
     @Test
-    void aFileThatIsGoneIsDamage() throws IOException {
+    void missingFileCountsAsCorruption() throws IOException {
         saves.folder.remove(saves.file("a", 2));
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
@@ -124,7 +125,7 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void theSnapshotOfAnotherPersistenceIdIsFound() throws IOException {
+    void detectsASnapshotOfAnotherPersistenceId() throws IOException {
         saves.folder.put(saves.file("a", 2), saves.folder.get(saves.file("b", 2)));
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
@@ -134,7 +135,7 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void aRenamedSnapshotIsFound() throws IOException {
+    void detectsARenamedSnapshot() throws IOException {
         String name = saves.file("a", 1);
         String stem = FileNames.stem("a");
         for (SnapshotKey pretended :
@@ -151,7 +152,7 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void aSnapshotUnderANameThatIsNoneIsReported() throws IOException {
+    void reportsASnapshotWithAnInvalidFileName() throws IOException {
         saves.folder.put("copy-of-" + saves.file("a", 1), new byte[] {1});
 
         saves = saves.reopened();
@@ -161,8 +162,9 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void theSnapshotOfAnotherStoreIsFound() throws IOException {
-        Saves other = new Saves(new SimulatedFolder(), new StoreSettings("owner", new UUID(3, 4), 0, true));
+    void detectsASnapshotOfAnotherStore() throws IOException {
+        StoreFixture other =
+                new StoreFixture(new SimulatedFolder(), new StoreSettings("owner", new UUID(3, 4), 0, true));
         other.save("a", 1, "a state elsewhere");
         other.save("a", 2, "a state elsewhere");
         saves.folder.put(saves.file("a", 2), other.folder.get(other.file("a", 2)));
@@ -201,24 +203,24 @@ final class SnapshotDamageTest {
     }
 
     @Test
-    void everyFlippedBitOfTheIdentityIsFound() {
-        byte[] sound = saves.folder.get(FileNames.IDENTITY);
-        for (int at = 0; at < sound.length; at++) {
+    void detectsEveryFlippedBitOfTheIdentityFile() {
+        byte[] intact = saves.folder.get(FileNames.IDENTITY);
+        for (int at = 0; at < intact.length; at++) {
             for (int bit = 0; bit < Byte.SIZE; bit++) {
-                byte[] damaged = sound.clone();
+                byte[] damaged = intact.clone();
                 damaged[at] ^= (byte) (1 << bit);
                 saves.folder.put(FileNames.IDENTITY, damaged);
                 assertThrows(SnapshotDamagedException.class, () -> saves.reopened(), "bit " + bit + " of byte " + at);
             }
         }
-        for (int length = 0; length < sound.length; length++) {
-            saves.folder.put(FileNames.IDENTITY, Arrays.copyOf(sound, length));
+        for (int length = 0; length < intact.length; length++) {
+            saves.folder.put(FileNames.IDENTITY, Arrays.copyOf(intact, length));
             assertThrows(SnapshotDamagedException.class, () -> saves.reopened(), "length " + length);
         }
     }
 
     @Test
-    void snapshotsWithoutAnIdentityAreNobodysToUse() throws IOException {
+    void refusesSnapshotsWithoutAnIdentityFile() throws IOException {
         saves.folder.remove(FileNames.IDENTITY);
         saves.folder.put("1.writing", new byte[] {1});
 

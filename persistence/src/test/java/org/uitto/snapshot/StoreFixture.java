@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A store on a simulated disk, used with texts for snapshots. */
-final class Saves {
+/** A snapshot store on a simulated disk, with strings as snapshots. */
+final class StoreFixture {
     static final UUID STORE_ID = new UUID(1, 2);
     static final StoreSettings SETTINGS = new StoreSettings("owner", STORE_ID, 0, true);
 
@@ -16,16 +16,16 @@ final class Saves {
     final SimulatedFolder folder;
     final SnapshotFiles store;
 
-    Saves(SimulatedFolder folder, StoreSettings settings) throws IOException {
+    StoreFixture(SimulatedFolder folder, StoreSettings settings) throws IOException {
         this.folder = folder;
         this.store = SnapshotFiles.open(folder, settings, warnings::add);
     }
 
-    Saves(SimulatedFolder folder) throws IOException {
+    StoreFixture(SimulatedFolder folder) throws IOException {
         this(folder, SETTINGS);
     }
 
-    Saves() throws IOException {
+    StoreFixture() throws IOException {
         this(new SimulatedFolder());
     }
 
@@ -37,7 +37,7 @@ final class Saves {
         return new String(stored.content().body(), StandardCharsets.UTF_8);
     }
 
-    /** Saves at a time that is a thousand times the sequence number. */
+    /** Saves with a timestamp of 1,000 times the sequence number. */
     void save(String persistenceId, long sequenceNr, String text) {
         store.save(persistenceId, sequenceNr, 1000 * sequenceNr, content(text));
     }
@@ -47,7 +47,7 @@ final class Saves {
     }
 
     Optional<String> loadUpTo(String persistenceId, long sequenceNr) throws IOException {
-        return store.load(persistenceId, key -> key.sequenceNr() <= sequenceNr).map(Saves::text);
+        return store.load(persistenceId, key -> key.sequenceNr() <= sequenceNr).map(StoreFixture::text);
     }
 
     /** The one file of a snapshot. */
@@ -59,16 +59,16 @@ final class Saves {
                 .orElseThrow();
     }
 
-    /** Changes the last byte of what the serializer made. */
-    void damage(String name) {
+    /** Corrupts the last byte of the serialized snapshot. */
+    void corrupt(String name) {
         byte[] bytes = folder.get(name);
         bytes[bytes.length - Integer.BYTES - 1] ^= 1;
         folder.put(name, bytes);
     }
 
     /** The same disk after a restart of the process. */
-    Saves reopened() throws IOException {
+    StoreFixture reopened() throws IOException {
         store.close();
-        return new Saves(folder);
+        return new StoreFixture(folder);
     }
 }

@@ -20,8 +20,8 @@ import org.uitto.testkit.World;
  * Limits data loss in a run to what the group can tolerate: a majority must keep everything that it ever stored.
  *
  * <p>It also takes copies of disks at random times, to simulate an operator who later restores a stale one. Raft cannot
- * tolerate that in general (docs/internals/mechanisms/storages.md): a copy from an earlier incarnation is detected only
- * by a node that remembers a later one. So a disk is rolled back only while all other nodes do, and no node is
+ * tolerate that in general (docs/internals/mechanisms/disk-loss.md): a copy from an earlier incarnation is detected
+ * only by a node that remembers a later one. So a disk is rolled back only while all other nodes do, and no node is
  * restarted until the rollback has been detected.
  */
 final class DiskLosses {

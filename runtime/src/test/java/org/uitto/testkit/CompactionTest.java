@@ -15,15 +15,15 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** Three nodes whose logs are compacted again and again: when each does it, and what a node starts with afterwards. */
+/** Tests when each of three nodes compacts its log, and what a node recovers afterwards. */
 class CompactionTest extends ScriptedGroup {
     private Set<Long> compactedAt(NodeId node) {
         return compactedAt.getOrDefault(node, Set.of());
     }
 
     @Test
-    @DisplayName("D16 a node that starts alone knows that what its snapshot holds was committed, and is in its state")
-    void whatASnapshotHoldsWasCommitted() {
+    @DisplayName("D16 a node that starts alone treats its snapshot as committed and applied")
+    void recoveredSnapshotCountsAsCommitted() {
         startGroup();
         put(120);
         NodeId alone = follower();
@@ -43,8 +43,8 @@ class CompactionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("D21 each node takes its snapshots at other moments, and goes on to while leaders come and go")
-    void eachNodeTakesSnapshotsAtOtherMoments() {
+    @DisplayName("D21 nodes take snapshots at different indexes, and continue to across leader changes")
+    void nodesTakeSnapshotsAtDifferentIndexes() {
         startGroup();
         put(300);
         Set<Long> byAll = new HashSet<>(compactedAt(N1));
@@ -59,8 +59,8 @@ class CompactionTest extends ScriptedGroup {
             world.node(deposed).kill();
             await("another leader", () -> hasLeader() && !leader().equals(deposed));
             start(deposed);
-            isFollowerAgain(deposed);
-            for (int i = 1; i <= 100; i++) { // Other values each time: what is there already is not written again.
+            awaitFollower(deposed);
+            for (int i = 1; i <= 100; i++) { // New values each time, because an unchanged value is not written again.
                 done(new RegisterModel.Put("key" + i, "value" + change + "." + i));
             }
             assertEquals(Set.copyOf(ALL), compactedAt.keySet(), "all nodes have compacted their logs");
@@ -68,8 +68,8 @@ class CompactionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("H11 state and index come back together: whatever a node starts from, each event counts once")
-    void stateAndIndexComeBackTogether() {
+    @DisplayName("H11 state and applied index are recovered together, so each event is applied once")
+    void stateAndAppliedIndexAreRecoveredTogether() {
         startGroup();
         List<String> added = new ArrayList<>();
         for (int round = 0; round < 12; round++) {

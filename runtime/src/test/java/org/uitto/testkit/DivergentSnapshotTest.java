@@ -137,7 +137,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
         restart(divergent);
         start(absent); // Its log is shorter, so the divergent node is elected.
         await("its election", () -> hasLeader() && leader().equals(divergent));
-        var command = asked(GET).toCompletableFuture();
+        var command = executeAsync(GET).toCompletableFuture();
         readFor(Duration.ofMillis(500));
 
         start(intact);

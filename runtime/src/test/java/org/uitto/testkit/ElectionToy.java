@@ -18,8 +18,8 @@ import org.uitto.log.NodeId;
 import org.uitto.testkit.VoteStore.Ballot;
 
 /**
- * A toy for the simulation to work on: nodes that elect a leader by majority, each keeping its votes on its disk before
- * they leave. Its one rule is that no term has two leaders.
+ * A toy election protocol for testing the simulator. Nodes elect a leader by majority and persist each vote before
+ * sending it. Its only invariant is that no term has two leaders.
  */
 final class ElectionToy {
     private final World world;
@@ -29,7 +29,7 @@ final class ElectionToy {
     private final Map<NodeId, org.apache.pekko.actor.typed.ActorRef<Object>> refs = new HashMap<>();
     private final Map<Long, NodeId> leaders = new HashMap<>();
     private int startCount;
-    private boolean harassed;
+    private boolean injectingFaults;
 
     private record Timeout() {}
 
@@ -77,20 +77,20 @@ final class ElectionToy {
         system.start(world.node(id), behavior, ref -> refs.put(id, ref));
     }
 
-    /** Starts to kill and restart nodes, cut and heal links and stall disks, until {@link #leaveInPeace()}. */
-    void harass() {
-        harassed = true;
+    /** Kills and restarts nodes, cuts and heals links, and stalls disks, until {@link #stopFaults()} is called. */
+    void startFaults() {
+        injectingFaults = true;
         SeededRandom random = world.random("chaos");
         world.network().conditions(NetworkConditions.drawn(world.random("network swarm")));
         members.forEach(id -> world.disks().of(id).conditions(DiskConditions.drawn(world.random("disk swarm " + id))));
         members.forEach(
                 id -> world.node(id).clock().drift(world.random("drift " + id).between(-50_000, 50_000)));
-        world.after(Duration.ofMillis(random.between(1, 400)), () -> strike(random));
+        world.after(Duration.ofMillis(random.between(1, 400)), () -> injectFault(random));
     }
 
-    /** Ends the harassing, heals the network and wakes the paused; the dead that are due come back. */
-    void leaveInPeace() {
-        harassed = false;
+    /** Stops injecting faults, heals the network and resumes paused nodes. Killed nodes restart as scheduled. */
+    void stopFaults() {
+        injectingFaults = false;
         world.network().healAll();
         world.network().conditions(NetworkConditions.calm());
         members.forEach(id -> world.node(id).resume());
@@ -102,8 +102,8 @@ final class ElectionToy {
         world.after(downFor, () -> start(id));
     }
 
-    private void strike(SeededRandom random) {
-        if (!harassed) {
+    private void injectFault(SeededRandom random) {
+        if (!injectingFaults) {
             return;
         }
         NodeId id = members.get(random.below(members.size()));
@@ -129,7 +129,7 @@ final class ElectionToy {
             case 4 -> world.network().isolate(id);
             default -> world.network().healAll();
         }
-        world.after(Duration.ofMillis(random.between(1, 400)), () -> strike(random));
+        world.after(Duration.ofMillis(random.between(1, 400)), () -> injectFault(random));
     }
 
     private void deliver(NodeId to, Object message) {
@@ -257,7 +257,7 @@ final class ElectionToy {
 
         private void send(NodeId to, Object message) {
             world.network().send(id, to, message, arrived -> deliver(to, arrived));
-            if (harassed && world.node(id).isUp() && random.chance(0.02)) {
+            if (injectingFaults && world.node(id).isUp() && random.chance(0.02)) {
                 kill(id, Duration.ofMillis(random.between(1, 50)));
             }
         }

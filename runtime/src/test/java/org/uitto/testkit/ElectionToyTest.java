@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The whole world at work on the toy: it holds where the toy is right and finds the bug where it is wrong. */
+/** Runs the simulator on the toy protocol: the correct version passes, and the bug in the faulty one is found. */
 class ElectionToyTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     @Test
-    void electsOneLeaderWhenAllIsCalm() {
+    void electsOneLeaderWithoutFaults() {
         World world = World.ofSeed(1);
         ElectionToy toy = ElectionToy.start(world, SimulationConfig.defaults(), 3);
 
@@ -22,16 +22,16 @@ class ElectionToyTest {
     }
 
     @Test
-    void neverElectsTwoLeadersInOneTermAndSettlesInPeace() {
+    void electsOneLeaderPerTermAndStabilizesAfterFaults() {
         for (long seed = 1; seed <= 100; seed++) {
             World world = World.ofSeed(seed);
             ElectionToy toy = ElectionToy.start(world, SimulationConfig.defaults(), 3);
-            toy.harass();
+            toy.startFaults();
 
             world.runFor(MINUTE);
 
             assertTrue(toy.leaders().size() > 1, "seed " + seed);
-            toy.leaveInPeace();
+            toy.stopFaults();
             world.runFor(MINUTE);
             int settled = toy.leaders().size();
             world.runFor(MINUTE);
@@ -41,12 +41,12 @@ class ElectionToyTest {
     }
 
     @Test
-    void findsVotesThatLeaveBeforeTheyAreDurable() {
+    void detectsVotesSentBeforeTheyAreDurable() {
         long caught = LongStream.rangeClosed(1, 200)
                 .filter(seed -> {
                     World world = World.ofSeed(seed);
                     ElectionToy toy = ElectionToy.start(world, SimulationConfig.defaults(), 3, false);
-                    toy.harass();
+                    toy.startFaults();
                     try {
                         world.runFor(MINUTE);
                         return false;

@@ -27,8 +27,8 @@ import org.uitto.testkit.internal.run.SimulatedClient;
 import org.uitto.testkit.internal.run.Workload;
 
 /**
- * Reads by lease (thesis §6.4.1) from a leader that is cut off from the others again and again, by a client that does not know
- * of the next one, while another client writes there.
+ * Tests lease reads (thesis §6.4.1) from a leader that is repeatedly partitioned from its followers. The reading client
+ * does not know the new leader, to which another client writes.
  */
 class LeaseReadTest {
     private static final List<NodeId> NODES =
@@ -37,7 +37,7 @@ class LeaseReadTest {
     private static final int ROUNDS = 6;
     private static final long SEEDS = 12;
 
-    /** A lease that is too long is noticed under one of these. */
+    /** One of these seeds detects a lease that is too long. */
     private static final long FIRST_SEEDS = 4;
 
     /** One run of a seed. */
@@ -70,7 +70,7 @@ class LeaseReadTest {
             this.history = new History<>(world::nowNanos);
         }
 
-        /** Answers how the history is judged. */
+        /** Runs the scenario and checks its history for linearizability. */
         LinearizabilityVerdict verdict() {
             system.spawn(
                     "statuses",
@@ -98,12 +98,15 @@ class LeaseReadTest {
             return new LinearizabilityChecker<>(new RegisterModel(), 10_000_000).check(history.operations());
         }
 
-        /** @param byRestart whether one of the others has missed the leader for long, and the other forgets it in a restart */
+        /**
+         * @param byRestart whether one follower first loses contact with the leader for long, and the other forgets the
+         *     leader in a restart
+         */
         private void cutOff(NodeId leader, boolean byRestart) {
             List<NodeId> others =
                     NODES.stream().filter(node -> !node.equals(leader)).toList();
             if (byRestart) {
-                writes = false; // So that the one who misses the leader misses nothing else, and may be elected.
+                writes = false; // So that the partitioned follower misses no entries, and can be elected.
                 world.runFor(ELECTION_MIN);
                 world.network().partition(List.of(leader), others.subList(0, 1));
                 world.runFor(ELECTION_MIN.multipliedBy(2));
@@ -146,14 +149,14 @@ class LeaseReadTest {
     }
 
     @Test
-    @DisplayName("F4 F5 what is read by lease is linearizable as long as clocks drift no more than is said")
-    void whatIsReadByLeaseIsLinearizable() {
+    @DisplayName("F4 F5 lease reads are linearizable while clock drift stays within the configured bound")
+    void leaseReadsAreLinearizable() {
         read(1, FIRST_SEEDS);
     }
 
     @Tag("long")
     @Test
-    void whatIsReadByLeaseIsLinearizableUnderEverySeed() {
+    void leaseReadsAreLinearizableUnderEverySeed() {
         read(FIRST_SEEDS + 1, SEEDS);
     }
 
@@ -167,8 +170,8 @@ class LeaseReadTest {
     }
 
     @Test
-    @DisplayName("F5 a lease longer than the shortest election timeout would be noticed")
-    void aLeaseThatIsTooLongIsNoticed() {
+    @DisplayName("F5 a lease longer than the minimum election timeout is detected")
+    void detectsALeaseThatIsTooLong() {
         assertTrue(LongStream.rangeClosed(1, FIRST_SEEDS)
                 .anyMatch(seed -> new Run(seed, ELECTION_MIN.multipliedBy(4)).verdict() instanceof Violation));
     }

@@ -16,21 +16,21 @@ import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /**
- * Three machines that want one lease, and three members that keep it, under faults drawn from a seed: members die, hang and
- * are cut off, holders are cut off and stopped, clocks run too fast and too slow. No two holders ever rely on the lease at
- * one moment; without faults each gets it.
+ * Three clients compete for one lease in a group of three, under random faults: members crash, hang and are
+ * partitioned, holders are partitioned and paused, and clocks drift. No two holders ever rely on the lease at the same
+ * time, and without faults each gets it.
  */
 class LeaseSimulationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration STEP = Duration.ofMillis(5);
-    private static final Duration TROUBLE = Duration.ofSeconds(60);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration FAULT_PERIOD = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final List<NodeId> MEMBERS = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
 
     /** {@code -Duitto.simulation.lease-seeds=1000} for a long search. */
     private static final int SEEDS = Integer.getInteger("uitto.simulation.lease-seeds", 15);
 
-    /** One machine that asks for the lease again and again, keeps it for a while and gives it back. */
+    /** A client that repeatedly acquires the lease, holds it for a while and releases it. */
     private static final class Holder {
         private final Run run;
         private final NodeId proxyNode;
@@ -114,7 +114,7 @@ class LeaseSimulationTest {
             holders.forEach(Holder::step);
         }
 
-        private void strike() {
+        private void injectFault() {
             NodeId member = MEMBERS.get(random.below(MEMBERS.size()));
             Holder holder = holders.get(random.below(holders.size()));
             Duration lasting = Duration.ofMillis(random.between(50, 2 * TIMEOUT.toMillis()));
@@ -158,7 +158,7 @@ class LeaseSimulationTest {
     }
 
     private static boolean stepsUntil(Run run, java.util.function.BooleanSupplier condition) {
-        for (Duration waited = Duration.ZERO; waited.compareTo(PATIENCE) < 0; waited = waited.plus(STEP)) {
+        for (Duration waited = Duration.ZERO; waited.compareTo(MAX_WAIT) < 0; waited = waited.plus(STEP)) {
             if (condition.getAsBoolean()) {
                 return true;
             }
@@ -172,10 +172,10 @@ class LeaseSimulationTest {
         int losses = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
             Run run = new Run(seed);
-            for (Duration passed = Duration.ZERO; passed.compareTo(TROUBLE) < 0; passed = passed.plus(STEP)) {
+            for (Duration passed = Duration.ZERO; passed.compareTo(FAULT_PERIOD) < 0; passed = passed.plus(STEP)) {
                 run.step();
                 if (run.random.chance(0.003)) {
-                    run.strike();
+                    run.injectFault();
                 }
             }
             losses += run.losses();
@@ -190,7 +190,7 @@ class LeaseSimulationTest {
                                     .allMatch(holder -> holder.grantCount > before[run.holders.indexOf(holder)])),
                     "without faults each gets the lease, seed " + run.seed);
         }
-        assertTrue(losses > 0, "some were lost on the way");
+        assertTrue(losses > 0, "some leases were lost during the faults");
     }
 
     @Test

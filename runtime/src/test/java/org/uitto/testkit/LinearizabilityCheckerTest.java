@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.uitto.testkit.Operation.Outcome;
 
-/** The checker on histories that are good by construction, and on the same with one fault planted. */
+/**
+ * Tests the checker on histories that are linearizable by construction, and on the same histories with one wrong
+ * result.
+ */
 class LinearizabilityCheckerTest {
     private static final int KEYS = 50;
     private static final LinearizabilityChecker<Long, CounterModel.Input, Long> COUNTER =
@@ -26,7 +29,7 @@ class LinearizabilityCheckerTest {
             new LinearizabilityChecker<>(new RegisterModel());
 
     @Test
-    void acceptsCountersThatAreGoodByConstruction() {
+    void acceptsLinearizableCounterHistories() {
         for (int seed = 0; seed < 300; seed++) {
             SeededRandom random = new SeededRandom(seed);
             List<Operation<CounterModel.Input, Long>> history =
@@ -37,7 +40,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void acceptsRegistersThatAreGoodByConstruction() {
+    void acceptsLinearizableRegisterHistories() {
         for (int seed = 0; seed < 300; seed++) {
             SeededRandom random = new SeededRandom(seed);
             List<Operation<RegisterModel.Input, String>> history =
@@ -107,7 +110,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void takesAnOperationOfUnknownOutcomeAsDoneAtAnyLaterTimeOrNever() {
+    void unknownOperationMayTakeEffectLaterOrNever() {
         Operation<CounterModel.Input, Long> unknown = unknown("a", new CounterModel.Add(5), 0);
 
         assertTrue(COUNTER.check(List.of(unknown, ok("b", new CounterModel.Get(), 100, 110, 0L)))
@@ -127,7 +130,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void takesAFailedOperationAsNotDone() {
+    void failedOperationHasNoEffect() {
         Operation<CounterModel.Input, Long> failed = new Operation<>("a", add(5), 0, 10, Outcome.FAIL, null);
 
         assertFalse(COUNTER.check(List.of(failed, ok("b", new CounterModel.Get(), 20, 30, 5L)))
@@ -212,7 +215,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void findsAQueueThatGivesTheSameTwiceOrInAnotherOrder() {
+    void findsDuplicateAndReorderedDequeues() {
         QueueModel.Input first = new QueueModel.Enqueue("1");
         QueueModel.Input second = new QueueModel.Enqueue("2");
         QueueModel.Input take = new QueueModel.Dequeue();
@@ -228,7 +231,7 @@ class LinearizabilityCheckerTest {
                 .isLinearizable());
     }
 
-    /** By construction it is good; with one answer that nothing explains it is not. */
+    /** Asserts that a generated history is linearizable, and that one impossible result makes it a violation. */
     private static <S, I, R> void assertGoodAndOneFaultFound(
             SequentialModel<S, I, R> model,
             SeededRandom random,
@@ -250,7 +253,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void takesWhatHasNotComeBackAsUnknown() {
+    void pendingOperationHasAnUnknownOutcome() {
         long[] now = {0};
         History<CounterModel.Input, Long> history = new History<>(() -> now[0]);
 

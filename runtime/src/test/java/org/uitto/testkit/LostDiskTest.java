@@ -10,8 +10,8 @@ import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 
 /**
- * Three nodes, of which one loses its disk or gets an old copy of it: what was acknowledged stays, and the node comes back
- * into office by itself (scenario A15). The invariants are checked at every step.
+ * One of three nodes loses its disk or gets an old copy of it. Acknowledged writes survive, and the node becomes a
+ * voter again automatically (scenario A15). The invariants are checked at every step.
  */
 class LostDiskTest extends ScriptedGroup {
     @Test
@@ -26,14 +26,14 @@ class LostDiskTest extends ScriptedGroup {
         cluster.invariants().onDataLoss(victim);
         start(victim);
 
-        isFollowerAgain(victim);
+        awaitFollower(victim);
         assertVoteCounts(victim);
         assertHas(60);
     }
 
     @Test
-    @DisplayName("A15 H15 a node with an empty disk elects nobody who lacks what it has helped to commit")
-    void aNodeWithAnEmptyDiskElectsNobody() {
+    @DisplayName("A15 H15 a node with an empty disk does not elect a candidate that lacks entries it helped to commit")
+    void nodeWithAnEmptyDiskDoesNotVote() {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -51,19 +51,19 @@ class LostDiskTest extends ScriptedGroup {
 
         start(witness);
         start(absent);
-        assertFalse(holdsWithin(LONG, this::hasLeader), "the only one who knows of all is down");
+        assertFalse(holdsWithin(LONG, this::hasLeader), "the only node with all entries is down");
         assertEquals(Role.NEWCOMER, role(witness));
 
         start(leader);
         await("a leader", this::hasLeader);
         assertHas(6);
-        isFollowerAgain(witness);
+        awaitFollower(witness);
         assertVoteCounts(witness);
     }
 
     @Test
-    @DisplayName("H4 a node whose log is damaged is rebuilt from its peers, beside the damaged log")
-    void aNodeWhoseLogIsDamagedIsRebuilt() {
+    @DisplayName("H4 a node with a corrupt log is rebuilt from its peers, and the corrupt log is kept")
+    void nodeWithACorruptLogIsRebuilt() {
         startGroup();
         put(20);
         NodeId victim = follower();
@@ -73,15 +73,15 @@ class LostDiskTest extends ScriptedGroup {
         cluster.invariants().onDataLoss(victim);
         start(victim);
 
-        isFollowerAgain(victim);
+        awaitFollower(victim);
         assertTrue(world.disks().of(victim).durableSequenceNr("uitto/simulated/" + victim) > 0, "it was left as it is");
         assertVoteCounts(victim);
         assertHas(20);
     }
 
     @Test
-    @DisplayName("H5 a node whose snapshot is damaged is rebuilt from its peers")
-    void aNodeWhoseSnapshotIsDamagedIsRebuilt() {
+    @DisplayName("H5 a node with a corrupt snapshot is rebuilt from its peers")
+    void nodeWithACorruptSnapshotIsRebuilt() {
         startGroup();
         put(120);
         NodeId victim = follower();
@@ -92,7 +92,7 @@ class LostDiskTest extends ScriptedGroup {
         cluster.invariants().onDataLoss(victim);
         start(victim);
 
-        isFollowerAgain(victim);
+        awaitFollower(victim);
         assertVoteCounts(victim);
         assertHas(120);
     }
@@ -106,17 +106,17 @@ class LostDiskTest extends ScriptedGroup {
         world.node(victim).kill();
         SimulatedDisk.DiskCopy copy = world.disks().of(victim).copy();
         start(victim);
-        isFollowerAgain(victim);
+        awaitFollower(victim);
         put(10);
 
         world.node(victim).kill();
         world.disks().of(victim).putBack(copy);
         cluster.invariants().onDataLoss(victim);
-        everNewcomers.clear();
+        everRejoined.clear();
         start(victim);
 
-        await(victim + " is recognised", () -> everNewcomers.contains(victim));
-        isFollowerAgain(victim);
+        await(victim + " is recognised", () -> everRejoined.contains(victim));
+        awaitFollower(victim);
         assertVoteCounts(victim);
         assertHas(10);
     }
@@ -132,17 +132,17 @@ class LostDiskTest extends ScriptedGroup {
         world.disks().of(victim).wipe();
         cluster.invariants().onDataLoss(victim);
         start(victim);
-        isFollowerAgain(victim);
+        awaitFollower(victim);
         put(10);
 
         ALL.forEach(node -> world.node(node).kill());
         world.disks().of(victim).putBack(copy);
         cluster.invariants().onDataLoss(victim);
-        everNewcomers.clear();
+        everRejoined.clear();
         ALL.forEach(this::start);
 
-        await(victim + " is recognised", () -> everNewcomers.contains(victim));
-        isFollowerAgain(victim);
+        await(victim + " is recognised", () -> everRejoined.contains(victim));
+        awaitFollower(victim);
         assertHas(10);
     }
 }

@@ -44,7 +44,7 @@ class MemberChangeTest extends ScriptedGroup {
     }
 
     @Override
-    void decided(NodeId node, Transition decision) {
+    void beforeApplying(NodeId node, Transition decision) {
         if (decision.next() instanceof Leader && isReconfiguration(decision) && --stepsUntilDeath == 0) {
             if (deathAfter.isZero()) {
                 world.node(node).kill();
@@ -96,7 +96,7 @@ class MemberChangeTest extends ScriptedGroup {
 
     @ParameterizedTest(name = "E3 E17 C5 the leader dies at step {0} of its own replacement, after {1} ms")
     @CsvSource({"1,0", "1,2", "1,20", "2,0", "2,2", "2,20", "3,0", "3,2", "3,20", "4,0", "4,2", "4,20"})
-    void aChangeEndsAtWhicheverStepTheLeaderDies(int step, long millis) {
+    void changeCompletesAtWhicheverStepTheLeaderCrashes(int step, long millis) {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -110,7 +110,7 @@ class MemberChangeTest extends ScriptedGroup {
         put(6);
         start(leader);
 
-        change(change); // Whether it is lost, under way or done: whoever asks again gets there.
+        change(change); // Repeating the request completes the change, whether it was lost, in progress or done.
         await("a leader", this::hasLeader);
         assertHas(6);
         world.runFor(LONG);
@@ -120,25 +120,27 @@ class MemberChangeTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("E4 E2 E19 a change that a leader without a majority has begun is undone, also after a restart")
-    void aChangeThatIsCutOffIsUndone() {
+    @DisplayName("E4 E2 E19 a change started by a leader without a majority is reverted, also after a restart")
+    void truncatedChangeIsReverted() {
         startGroup();
         put(5);
         NodeId cutOff = leader();
         world.network().isolate(cutOff);
         ask(cutOff, MembershipChange.NONE.adding(N4, AT_N4));
         world.runFor(Duration.ofMillis(10));
-        assertTrue(status(cutOff).group().configuration().isMember(N4), "it goes by its log, committed or not");
+        assertTrue(
+                status(cutOff).group().configuration().isMember(N4),
+                "it uses the latest configuration in its log, committed or not");
 
         done(new RegisterModel.Put("key6", "value6"));
         world.network().rejoin(cutOff);
-        isFollowerAgain(cutOff);
+        awaitFollower(cutOff);
         await(
                 "the group's configuration",
                 () -> !status(cutOff).group().configuration().isMember(N4));
         world.node(cutOff).kill();
         start(cutOff);
-        isFollowerAgain(cutOff);
+        awaitFollower(cutOff);
 
         assertFalse(status(cutOff).group().configuration().isMember(N4));
         assertFalse(committed().isMember(N4));
@@ -147,8 +149,8 @@ class MemberChangeTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("E20 a node whose disk hangs takes nobody's place, however long it answers")
-    void whoseDiskHangsTakesNobodysPlace() {
+    @DisplayName("E20 a node whose disk hangs replaces no voter, even if it replies to heartbeats")
+    void nodeWithAHangingDiskReplacesNoVoter() {
         startGroup();
         put(5);
         NodeId leaving = follower();
@@ -162,14 +164,14 @@ class MemberChangeTest extends ScriptedGroup {
 
         world.disks().of(N4).release();
         await(
-                "its place",
+                "the replacement",
                 () -> committed().voters().contains(N4) && !committed().isMember(leaving));
         assertHas(6);
     }
 
     @Test
-    @DisplayName("E7 a leader that is removed hands over, stands for no election, and may be switched off")
-    void aLeaderThatIsRemovedMakesWay() {
+    @DisplayName("E7 a removed leader transfers leadership, does not campaign, and can be shut down")
+    void removedLeaderTransfersLeadership() {
         startGroup();
         put(5);
         NodeId removed = leader();
@@ -188,8 +190,8 @@ class MemberChangeTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("E8 a node that was removed while it was cut off disturbs nobody when it is back, and learns of it")
-    void whoWasRemovedWithoutHearingSoDisturbsNobody() {
+    @DisplayName("E8 a node that was removed during a partition does not disrupt the group, and learns of its removal")
+    void nodeUnawareOfItsRemovalDoesNotDisruptTheGroup() {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -210,8 +212,8 @@ class MemberChangeTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("E15 I8 a node that was removed and is added again on an empty disk gets everything and has its say")
-    void whoComesBackOnAnEmptyDiskHasItsSay() {
+    @DisplayName("E15 I8 a node that is removed and added again with an empty disk catches up and becomes a voter")
+    void nodeAddedAgainWithAnEmptyDiskBecomesAVoter() {
         startGroup();
         put(60);
         NodeId node = follower();
@@ -224,7 +226,7 @@ class MemberChangeTest extends ScriptedGroup {
         start(node);
         change(MembershipChange.NONE.adding(node, Member.at(node.value())));
 
-        isFollowerAgain(node);
+        awaitFollower(node);
         assertVoteCounts(node);
         assertHas(80);
     }

@@ -16,7 +16,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
 import org.uitto.testkit.SimulatedNetwork.Link;
 
-/** Five nodes of which some hear only some of the others, or only one way: somebody leads, and goes on leading. */
+/** Five nodes under partial and one-way partitions elect a stable leader. */
 class PartitionTest extends ScriptedGroup {
     private static final List<NodeId> FIVE =
             IntStream.rangeClosed(1, 5).mapToObj(i -> new NodeId("n" + i)).toList();
@@ -30,11 +30,11 @@ class PartitionTest extends ScriptedGroup {
         return FIVE.stream().filter(node -> !List.of(some).contains(node)).toList();
     }
 
-    /** Cuts all links but those within each of {@code heard}. */
-    private void leave(List<Set<NodeId>> heard) {
+    /** Cuts all links except those within each of the {@code connected} sets. */
+    private void keepLinksWithin(List<Set<NodeId>> connected) {
         for (NodeId one : FIVE) {
             for (NodeId other : FIVE) {
-                if (heard.stream().noneMatch(together -> together.contains(one) && together.contains(other))) {
+                if (connected.stream().noneMatch(together -> together.contains(one) && together.contains(other))) {
                     world.network().cut(new Link(one, other));
                 }
             }
@@ -48,7 +48,7 @@ class PartitionTest extends ScriptedGroup {
                 .orElseThrow();
     }
 
-    /** From now on nobody else leads and no term begins, and what is written is there. */
+    /** Asserts that leader and term stay the same from now on, and that writes succeed. */
     private void assertSettled(int count) {
         put(count);
         NodeId leader = leader();
@@ -61,14 +61,14 @@ class PartitionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("B11 a node that hears one follower only, and one that hears the leader only, disturb nobody")
-    void whoHearsOneOtherOnlyDisturbsNobody() {
+    @DisplayName("B11 a node connected to only one follower, and one connected to only the leader, disrupt nothing")
+    void partiallyConnectedNodesDoNotDisruptTheLeader() {
         startGroup();
         put(5);
         NodeId leader = leader();
         long term = term();
         List<NodeId> rest = othersThan(leader);
-        leave(List.of(
+        keepLinksWithin(List.of(
                 Set.of(leader, rest.get(0), rest.get(1)),
                 Set.of(rest.get(0), rest.get(2)),
                 Set.of(leader, rest.get(3))));
@@ -80,13 +80,13 @@ class PartitionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("B11 in a chain one of those leads who hear a majority, whoever led before")
-    void inAChainSomebodyLeads() {
+    @DisplayName("B11 in a chain topology, a node that reaches a majority becomes leader")
+    void chainTopologyElectsALeader() {
         startGroup();
         put(5);
         NodeId end = leader();
         List<NodeId> rest = othersThan(end);
-        leave(IntStream.range(0, 4)
+        keepLinksWithin(IntStream.range(0, 4)
                 .mapToObj(i -> Set.of(i == 0 ? end : rest.get(i - 1), rest.get(i)))
                 .toList());
 
@@ -96,13 +96,13 @@ class PartitionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("B11 where only one node hears the others, and the leader is not it, that one leads")
-    void theOnlyOneThatHearsAMajorityLeads() {
+    @DisplayName("B11 in a star topology, the hub becomes leader")
+    void hubOfAStarTopologyBecomesLeader() {
         startGroup();
         put(5);
         NodeId before = leader();
         NodeId hub = follower();
-        leave(othersThan(hub).stream().map(node -> Set.of(hub, node)).toList());
+        keepLinksWithin(othersThan(hub).stream().map(node -> Set.of(hub, node)).toList());
 
         await("the hub leads", () -> role(hub) == Role.LEADER && role(before) != Role.LEADER);
 
@@ -111,8 +111,9 @@ class PartitionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("B12 a follower that hears nothing and is heard deposes nobody, and the leader knows that it is deaf")
-    void aDeafFollowerDeposesNobody() {
+    @DisplayName(
+            "B12 a follower that can send but not receive does not depose the leader, which reports it as unresponsive")
+    void followerThatCannotReceiveDoesNotDeposeTheLeader() {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -131,7 +132,7 @@ class PartitionTest extends ScriptedGroup {
         assertTrue(known.heardMillisAgo() >= LONG.toMillis(), known::toString);
         world.network().healAll();
         await(
-                deaf + " has all",
+                deaf + " to catch up",
                 () -> status(deaf)
                         .group()
                         .lastLog()
@@ -140,8 +141,8 @@ class PartitionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("B12 a leader that hears everything and is heard by nobody makes way")
-    void aLeaderThatIsHeardByNobodyMakesWay() {
+    @DisplayName("B12 a leader that can receive but not send steps down")
+    void leaderThatCannotSendStepsDown() {
         startGroup();
         put(5);
         NodeId mute = leader();
@@ -154,8 +155,8 @@ class PartitionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("B13 a node that comes and goes raises no term")
-    void aNodeThatComesAndGoesRaisesNoTerm() {
+    @DisplayName("B13 a flapping node does not increase the term")
+    void flappingNodeDoesNotIncreaseTheTerm() {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -176,8 +177,8 @@ class PartitionTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("B8 after hours without a majority in which nothing was decided, one leads as soon as there is one")
-    void afterHoursWithoutAMajorityOneLeads() {
+    @DisplayName("B8 after hours without a majority, a leader is elected as soon as there is one")
+    void electsALeaderPromptlyAfterHoursWithoutAMajority() {
         startGroup();
         put(5);
         long term = term();

@@ -21,14 +21,14 @@ import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.run.RegisterStore;
 
-/** A leader that stands still, as in a long collection of garbage, and goes on as if nothing had been. */
+/** Tests reads from a leader that resumes after a pause, such as a long garbage collection. */
 class PausedLeaderTest extends ScriptedGroup {
     private static final NodeId READER = new NodeId("reader");
     private static final NodeId WRITER = new NodeId("client");
 
     private final AtomicReference<@Nullable ActorRef<Object>> reader = new AtomicReference<>();
 
-    /** The next leader is there long before the one that stands still would miss the others. */
+    /** A new leader is elected long before check-quorum would make the paused one step down. */
     @Override
     RaftSettings settings() {
         return SimulatedCluster.withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8))
@@ -45,7 +45,7 @@ class PausedLeaderTest extends ScriptedGroup {
                 .toCompletableFuture();
     }
 
-    private void aLeaderThatStoodStillAnswersNothingOld(Consistency consistency) {
+    private void assertNoStaleReadAfterAPause(Consistency consistency) {
         startGroup();
         cluster.startClient(READER, reader::set);
         done(new RegisterModel.Put("key", "old"));
@@ -55,7 +55,8 @@ class PausedLeaderTest extends ScriptedGroup {
         NodeId paused = leader();
         List<NodeId> others = ALL.stream().filter(node -> !node.equals(paused)).toList();
 
-        world.node(paused).pause(); // From now on only the reader reaches it, who hears of no other leader.
+        world.node(paused)
+                .pause(); // From now on only the reader can reach it, and the reader cannot learn of another leader.
         world.network().partition(List.of(READER), others);
         world.network()
                 .partition(
@@ -77,14 +78,14 @@ class PausedLeaderTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("F4 a leader that stood still for longer than its lease answers no read by it")
-    void aLeaseIsOverWhenItsLeaderGoesOn() {
-        aLeaderThatStoodStillAnswersNothingOld(Consistency.lease());
+    @DisplayName("F4 a leader that was paused for longer than its lease serves no lease read")
+    void leaseExpiresWhileTheLeaderIsPaused() {
+        assertNoStaleReadAfterAPause(Consistency.lease());
     }
 
     @Test
-    @DisplayName("F4 a leader that stood still asks the others before it answers a read")
-    void aReadIsConfirmedWhenItsLeaderGoesOn() {
-        aLeaderThatStoodStillAnswersNothingOld(Consistency.linearizable());
+    @DisplayName("F4 a paused leader confirms its leadership before it serves a read")
+    void resumedLeaderConfirmsLeadershipBeforeARead() {
+        assertNoStaleReadAfterAPause(Consistency.linearizable());
     }
 }

@@ -19,16 +19,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.testkit.internal.run.RaftRun;
 
 /**
- * The simulation over many seeds, and whether it would notice. A longer search: {@code -Duitto.simulation.seeds=100000} and
- * {@code -Duitto.simulation.first-seed=1}.
+ * Runs the simulation over many seeds, and checks that it detects injected bugs. For a longer search, use
+ * {@code -Duitto.simulation.seeds=100000} and {@code -Duitto.simulation.first-seed=1}.
  */
 class RaftSimulationTest {
     private static final long SEEDS = 2000;
 
-    /** As many as show each of the mutations that this simulation is to notice, and some more. */
+    /** Enough seeds to detect each mutation that is assigned to this simulation, with a margin. */
     private static final long FIRST_SEEDS = 200;
 
-    /** How many are run again by what they have drawn. */
+    /** The number of seeds that are replayed from their recorded plan. */
     private static final long REPEATED_SEEDS = Long.getLong("uitto.simulation.repeated-seeds", 8);
 
     private static SimulationSearch.Result search(long first, long count) throws InterruptedException {
@@ -40,20 +40,20 @@ class RaftSimulationTest {
     }
 
     @Test
-    void keepsItsPromisesUnderTheFirstSeeds() throws Exception {
+    void invariantsHoldUnderTheFirstSeeds() throws Exception {
         assertEquals(FIRST_SEEDS, search(1, FIRST_SEEDS).seedCount());
     }
 
     @Tag("long")
     @Test
-    void keepsItsPromisesUnderEverySeed() throws Exception {
+    void invariantsHoldUnderEverySeed() throws Exception {
         long first = Long.getLong("uitto.simulation.first-seed", 1);
         long count = Long.getLong("uitto.simulation.seeds", SEEDS);
 
         assertEquals(count, search(first, count).seedCount());
     }
 
-    /** Seeds that found a bug once, on the day they did. */
+    /** Seeds that found a bug in the version of that time. */
     @ParameterizedTest
     @ValueSource(
             longs = {
@@ -61,12 +61,12 @@ class RaftSimulationTest {
                 1044216, 2025259, 3010019, 3010703, 3011377, 4003859, 4004000, 4005305, 4020254, 5053410, 6000680,
                 12774, 7002692, 181, 20262866, 20266669, 20279323, 20302006
             })
-    void keepsItsPromisesUnderSeedsThatFoundABug(long seed) {
+    void invariantsHoldUnderSeedsThatFoundABug(long seed) {
         RaftSimulation.check(seed);
     }
 
     @Test
-    void runsWhatASeedHasDrawnAgainStepByStepTheSame() {
+    void replayingARecordedPlanGivesTheSameRun() {
         for (long seed = 1; seed <= REPEATED_SEEDS; seed++) {
             List<RaftSimulation.Report> both = RaftRun.runTwice(seed);
 
@@ -106,12 +106,12 @@ class RaftSimulationTest {
         "LOST_DISK_GOES_ON, 1, 500",
         "NEWCOMER_ACKNOWLEDGES, 1, 500"
     })
-    void noticesABrokenRule(Sabotages sabotage, long firstSeed, int withinSeeds) {
+    void detectsAnInjectedBug(KnownRaftBug bug, long firstSeed, int withinSeeds) {
         Optional<Long> found = LongStream.range(firstSeed, firstSeed + withinSeeds)
                 .boxed()
                 .filter(seed -> {
                     try {
-                        RaftSimulation.run(seed, sabotage);
+                        RaftSimulation.run(seed, bug);
                         return false;
                     } catch (SimulationFailure e) {
                         return true;
@@ -119,16 +119,19 @@ class RaftSimulationTest {
                 })
                 .findFirst();
 
-        assertTrue(found.isPresent(), () -> sabotage + " went unnoticed in " + withinSeeds + " seeds");
+        assertTrue(found.isPresent(), () -> bug + " went unnoticed in " + withinSeeds + " seeds");
     }
 
-    /** Figure 8 of the paper needs leaders that come and go in a certain order; the rest of what the seed draws does not matter. */
+    /**
+     * Figure 8 of the paper needs a specific sequence of leader changes; the seed's other random choices are
+     * irrelevant.
+     */
     @Tag("thorough")
     @Test
-    void tellsWhatABrokenRuleTakesInAShortStory() {
-        Sabotages hasty = Sabotages.OLDER_TERM_COMMITTED_BY_COUNTING;
+    void shrinksAFailureToAShortReplayableSequence() {
+        KnownRaftBug injectedBug = KnownRaftBug.OLDER_TERM_COMMITTED_BY_COUNTING;
 
-        TestKitFailure failure = assertThrows(TestKitFailure.class, () -> RaftSimulation.check(2, hasty));
+        TestKitFailure failure = assertThrows(TestKitFailure.class, () -> RaftSimulation.check(2, injectedBug));
 
         assertTrue(failure.what().startsWith("Only an entry of the leader's term is committed by counting: "));
         List<String> steps =
@@ -136,7 +139,8 @@ class RaftSimulationTest {
         assertTrue(steps.size() <= 60, failure::getMessage);
         assertTrue(steps.stream().filter(text -> text.startsWith("leads term ")).count() >= 2, failure::getMessage);
         assertTrue(steps.get(steps.size() - 1).startsWith("Only an entry of the leader's term"), failure::getMessage);
-        TestKitFailure again = assertThrows(TestKitFailure.class, () -> RaftSimulation.replay(failure.token(), hasty));
+        TestKitFailure again =
+                assertThrows(TestKitFailure.class, () -> RaftSimulation.replay(failure.token(), injectedBug));
         assertEquals(failure.story().text(), again.story().text());
     }
 

@@ -18,7 +18,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
 import org.uitto.replicated.Rehearsal;
 
-/** What stands for a class is its id, so a later version of a class is here another one under the same id. */
+/** A class is identified by its id, so another class under the same id acts as its later version. */
 class ReleasedValuesTest {
     private static final String NAME = "paid, 1.0";
 
@@ -50,14 +50,14 @@ class ReleasedValuesTest {
                 () -> values(Paid.class).value(NAME, new Paid(100, 3)).check());
     }
 
-    /** The values of an application in which {@code type} is what stands for a payment. */
+    /** Returns the released values of an application in which {@code type} represents a payment. */
     private ReleasedValues values(Class<?> type) {
         return ReleasedValues.in(file)
                 .config(ConfigFactory.parseString("uitto.kryo.registrations { \"" + type.getName() + "\" = 3000, \""
                         + Pay.class.getName() + "\" = 3001 }"));
     }
 
-    private static void assertSays(ReleasedValues values, String... parts) {
+    private static void assertFailsWith(ReleasedValues values, String... parts) {
         AssertionError failure = assertThrows(AssertionError.class, values::check);
         for (String part : parts) {
             assertTrue(String.valueOf(failure.getMessage()).contains(part), failure::getMessage);
@@ -65,12 +65,12 @@ class ReleasedValuesTest {
     }
 
     @Test
-    void addsWhatIsNewAndSaysSoOnce() throws IOException {
+    void addsNewValuesAndFailsOnce() throws IOException {
         ReleasedValues values =
                 values(Paid.class).value(NAME, new Paid(100, 3)).value("pay, 1.0", new Pay(100, Rehearsal.asker()));
         List<String> before = Files.readAllLines(file);
 
-        assertSays(values, "had no bytes of \"pay, 1.0\"", "Commit the file");
+        assertFailsWith(values, "had no bytes of \"pay, 1.0\"", "Commit the file");
         values.check();
 
         List<String> after = Files.readAllLines(file);
@@ -79,7 +79,7 @@ class ReleasedValuesTest {
     }
 
     @Test
-    void takesAChangeThatIsReadAsItIsMeant() {
+    void acceptsCompatibleChanges() {
         values(PaidWithDiscount.class)
                 .value(NAME, new PaidWithDiscount(100, 0, 3))
                 .check();
@@ -90,21 +90,21 @@ class ReleasedValuesTest {
     }
 
     @Test
-    void refusesARenamedComponentAndSaysWhatToDo() {
-        assertSays(
+    void rejectsARenamedComponentAndSuggestsAFix() {
+        assertFailsWith(
                 values(PaidWithCharge.class).value(NAME, new PaidWithCharge(100, 3)),
                 "\"" + NAME + "\" of " + file,
                 "@Formerly(\"fee\")");
     }
 
     @Test
-    void refusesAComponentThatIsGoneWithoutAWord() {
-        assertSays(values(PaidNet.class).value(NAME, new PaidNet(100)), "@Removed(\"fee\")");
+    void rejectsARemovedComponentWithoutAnnotation() {
+        assertFailsWith(values(PaidNet.class).value(NAME, new PaidNet(100)), "@Removed(\"fee\")");
     }
 
     @Test
-    void refusesWhatIsReadOtherwiseThanMeant() {
-        assertSays(
+    void rejectsAValueThatIsReadDifferently() {
+        assertFailsWith(
                 values(Paid.class).value(NAME, new Paid(100, 4)),
                 "as Paid[net=100, fee=3], and not as Paid[net=100, fee=4]");
     }
@@ -115,19 +115,19 @@ class ReleasedValuesTest {
                 .config(ConfigFactory.parseString(
                         "uitto.kryo.registrations { \"" + Paid.class.getName() + "\" = 3002 }"));
 
-        assertSays(values.value(NAME, new Paid(100, 3)), "can't be read by today's classes", "3000");
+        assertFailsWith(values.value(NAME, new Paid(100, 3)), "can't be read by today's classes", "3000");
     }
 
     @Test
     void refusesToForgetAValue() {
-        assertSays(values(Paid.class), "\"" + NAME + "\"", "is no longer a value of this test");
+        assertFailsWith(values(Paid.class), "\"" + NAME + "\"", "is no longer a value of this test");
     }
 
     @Test
-    void saysWhichLineIsNone() throws IOException {
+    void reportsAMalformedLine() throws IOException {
         Files.writeString(file, "nothing");
 
-        assertSays(values(Paid.class), "has a line that is not NAME = BYTES: nothing");
+        assertFailsWith(values(Paid.class), "has a line that is not NAME = BYTES: nothing");
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.uitto.testkit.Tallies.Note;
 import org.uitto.testkit.Tallies.Read;
 import org.uitto.testkit.Tallies.Sum;
 
-/** The testkit on an actor that is right, and on actors with mistakes that users make. */
+/** Runs the test kit on a correct behavior, and on behaviors with typical user mistakes. */
 class ReplicatedTestKitTest {
     private static ReplicatedTestKit<Tallies.Command, Tallies.Noted, Tallies.Notes> kit(Supplier<Tallies> factory) {
         return ReplicatedTestKit.of("tally", factory)
@@ -36,12 +36,12 @@ class ReplicatedTestKitTest {
                 TestKitFailure.class, () -> kit(factory).seeds(1, 60).check(Models.sequential()));
     }
 
-    private static void assertSays(TestKitFailure failure, String part) {
+    private static void assertReports(TestKitFailure failure, String part) {
         assertTrue(failure.what().contains(part), failure::getMessage);
     }
 
     @Test
-    void findsNothingWrongWithAnActorThatIsRight() {
+    void passesACorrectBehavior() {
         TestKitReport report = kit(Tallies::new).seeds(1, 40).check(Models.sequential());
 
         assertEquals(40, report.seedCount());
@@ -51,29 +51,29 @@ class ReplicatedTestKitTest {
     }
 
     @Test
-    void holdsAnActorAgainstAModelThatIsGiven() {
+    void checksABehaviorAgainstAGivenModel() {
         kit(Tallies::new).seeds(1, 5).check(Models.of(new Tallies.Model()));
     }
 
     @Test
-    void findsAnEventHandlerThatLooksAtTheClock() {
+    void findsAnEventHandlerThatReadsTheClock() {
         TestKitFailure failure = failureOf(Tallies.LooksAtTheClock::new);
 
-        assertSays(failure, "The event handler of LooksAtTheClock is not deterministic: Noted[number=");
+        assertReports(failure, "The event handler of LooksAtTheClock is not deterministic: Noted[number=");
     }
 
     @Test
-    void findsAnEventHandlerThatLooksAtAClockThatSeldomTicks() {
-        assertSays(failureOf(Tallies.LooksAtACalendar::new), "is not deterministic");
+    void findsAnEventHandlerThatReadsACoarseClock() {
+        assertReports(failureOf(Tallies.ReadsACoarseClock::new), "is not deterministic");
     }
 
     @Test
-    void findsAnEventHandlerThatDrawsLots() {
-        assertSays(failureOf(Tallies.DrawsLots::new), "is not deterministic");
+    void findsAnEventHandlerThatUsesRandomNumbers() {
+        assertReports(failureOf(Tallies.UsesRandomNumbers::new), "is not deterministic");
     }
 
     @Test
-    void seesReplicasDifferWhenHandlersAreNotExamined() {
+    void detectsDivergenceWithoutHandlerChecks() {
         TestKitFailure failure = assertThrows(
                 TestKitFailure.class,
                 () -> kit(Tallies.LooksAtTheClock::new)
@@ -81,15 +81,15 @@ class ReplicatedTestKitTest {
                         .seeds(1, 10)
                         .check(Models.sequential()));
 
-        assertSays(failure, "The replicas of tally differ after index");
+        assertReports(failure, "The replicas of tally differ after index");
     }
 
     @Test
     void findsAnEventHandlerThatChangesTheState() {
         TestKitFailure failure = failureOf(Tallies.AddsInPlace::new);
 
-        assertSays(failure, "The event handler of AddsInPlace changes the state, on Noted[number=");
-        assertSays(failure, "it was Notes[numbers=[]] when");
+        assertReports(failure, "The event handler of AddsInPlace changes the state, on Noted[number=");
+        assertReports(failure, "it was Notes[numbers=[]] when");
     }
 
     @Test
@@ -110,34 +110,34 @@ class ReplicatedTestKitTest {
                 TestKitFailure.class,
                 () -> kit(Tallies.RejectsAll::new).seeds(1, 2).check(Models.none()));
 
-        assertSays(failure, "Only 0 of 72 commands for tally got a reply");
-        assertSays(failure, "closed");
+        assertReports(failure, "Only 0 of 72 commands for tally got a reply");
+        assertReports(failure, "closed");
     }
 
     @Test
     void findsACommandHandlerThatChangesTheState() {
-        assertSays(
+        assertReports(
                 failureOf(Tallies.AddsWhileItHandles::new),
                 "The command handler of AddsWhileItHandles changes the state, on Note[number=");
     }
 
     @Test
     void findsAStateThatIsChangedAfterItWasHandedOut() {
-        assertSays(
+        assertReports(
                 failureOf(Tallies.KeepsTheStateToChangeIt::new),
                 "A state of KeepsTheStateToChangeIt was changed after it had been handed out");
     }
 
     @Test
-    void findsAReplyThatLeavesBeforeTheCommit() {
+    void findsAReplySentBeforeTheCommit() {
         TestKitFailure failure = failureOf(Tallies.RepliesAtOnce::new);
 
-        assertSays(failure, "The command handler of RepliesAtOnce replies too early: the reply to Note[number=");
+        assertReports(failure, "The command handler of RepliesAtOnce replies too early: the reply to Note[number=");
     }
 
     @Tag("thorough")
     @Test
-    void seesAnAcknowledgedValueGetLostWhenHandlersAreNotExamined() {
+    void detectsALostWriteWithoutHandlerChecks() {
         TestKitFailure failure = assertThrows(
                 TestKitFailure.class,
                 () -> kit(Tallies.RepliesAtOnce::new)
@@ -145,7 +145,7 @@ class ReplicatedTestKitTest {
                         .seeds(1, 100)
                         .check(Models.of(new Tallies.Model())));
 
-        assertSays(failure, "is not linearizable: no order of the commands");
+        assertReports(failure, "is not linearizable: no order of the commands");
     }
 
     @Test
@@ -154,16 +154,16 @@ class ReplicatedTestKitTest {
                 TestKitFailure.class,
                 () -> kit(Tallies.CountsInAField::new).seeds(1, 100).check(Models.sequential()));
 
-        assertSays(failure, "is not linearizable: no order of the commands");
+        assertReports(failure, "is not linearizable: no order of the commands");
     }
 
     @Test
     void findsACommandThatGetsNoReply() {
-        assertSays(failureOf(Tallies.ForgetsToReply::new), "forget to reply?");
+        assertReports(failureOf(Tallies.ForgetsToReply::new), "forget to reply?");
     }
 
     @Test
-    void tellsAShortStoryThatIsTheSameWhenItIsRunAgain(@TempDir Path folder) throws Exception {
+    void shrinksAFailureToAShortReplayableSequence(@TempDir Path folder) throws Exception {
         TestKitFailure failure = assertThrows(
                 TestKitFailure.class,
                 () -> kit(Tallies.RepliesAtOnce::new)
@@ -184,7 +184,7 @@ class ReplicatedTestKitTest {
     }
 
     @Test
-    void runsASeedAgainStepByStepTheSame() {
+    void replayOfASeedIsDeterministic() {
         var kit = kit(Tallies::new);
 
         assertEquals(
@@ -193,7 +193,7 @@ class ReplicatedTestKitTest {
     }
 
     @Test
-    void takesAGroupThroughAScript() {
+    void runsAScriptedScenario() {
         TestKitReport report = ReplicatedTestKit.of("tally", Tallies::new)
                 .config(Tallies.REGISTRATIONS)
                 .script(run -> {
@@ -206,7 +206,8 @@ class ReplicatedTestKitTest {
                     run.restart(first);
                     run.partition(second);
                     run.runFor(Duration.ofSeconds(3));
-                    Sum seen = run.done("carol", replyTo -> new Read(replyTo)); // Alice still believes in the first.
+                    Sum seen = run.done(
+                            "carol", replyTo -> new Read(replyTo)); // Alice still takes the first node for the leader.
                     assertEquals(new Sum(8), seen);
                 })
                 .seeds(1, 10)
@@ -216,7 +217,7 @@ class ReplicatedTestKitTest {
     }
 
     @Test
-    void movesReplicasWhileCommandsAndFaultsGoOn() {
+    void movesReplicasDuringCommandsAndFaults() {
         TestKitReport report = kit(Tallies::new)
                 .faults(Faults.random().and(Faults.Kind.MOVE))
                 .withoutExamination()
@@ -227,14 +228,14 @@ class ReplicatedTestKitTest {
     }
 
     @Test
-    void refusesToMoveWhatBeginsOnTooFewNodes() {
+    void rejectsMovesWithTooFewInitialNodes() {
         var kit = kit(Tallies::new).nodes(1).faults(Faults.of(Faults.Kind.MOVE));
 
         assertThrows(IllegalStateException.class, () -> kit.check(Models.sequential()));
     }
 
     @Test
-    void saysWhatDoesNotHoldInTheEnd() {
+    void reportsAFailedFinalAssertion() {
         TestKitFailure failure = assertThrows(
                 TestKitFailure.class,
                 () -> kit(Tallies::new)
@@ -243,11 +244,11 @@ class ReplicatedTestKitTest {
                         .seeds(1, 1)
                         .check(Models.sequential()));
 
-        assertSays(failure, "The script failed: expected: <Sum[value=-1]> but was: <Sum[value=0]>");
+        assertReports(failure, "The script failed: expected: <Sum[value=-1]> but was: <Sum[value=0]>");
     }
 
     @Test
-    void aReplicaWhoseStateIsSpoiledHasThatOfTheOthersBeforeTheRunEnds() {
+    void divergedReplicaIsRepairedBeforeTheRunEnds() {
         TestKitReport report = ReplicatedTestKit.of("tally", Tallies::new)
                 .config(Tallies.REGISTRATIONS)
                 .script(run -> {
@@ -263,7 +264,7 @@ class ReplicatedTestKitTest {
     }
 
     @Test
-    void saysWhatInAScriptFailed() {
+    void reportsAFailedScriptAssertion() {
         TestKitFailure failure = assertThrows(
                 TestKitFailure.class,
                 () -> ReplicatedTestKit.of("tally", Tallies::new)
@@ -273,21 +274,21 @@ class ReplicatedTestKitTest {
                         .seeds(1, 1)
                         .check(Models.sequential()));
 
-        assertSays(failure, "The script failed: expected: <Sum[value=6]> but was: <Sum[value=5]>");
+        assertReports(failure, "The script failed: expected: <Sum[value=6]> but was: <Sum[value=5]>");
         assertTrue(String.valueOf(failure.getMessage()).contains("alice -> n"), failure::getMessage);
     }
 
     @Test
-    void saysWhichClassOfTheStateIsNotRegistered() {
+    void namesAnUnregisteredStateClass() {
         TestKitFailure failure = assertThrows(
                 TestKitFailure.class,
                 () -> ReplicatedTestKit.of("tally", Tallies::new).seeds(1, 1).check(Models.sequential()));
 
-        assertSays(failure, "org.uitto.testkit.Tallies$Notes");
+        assertReports(failure, "org.uitto.testkit.Tallies$Notes");
     }
 
     @Test
-    void refusesATokenThatIsNone() {
+    void rejectsAnInvalidReplayToken() {
         assertThrows(IllegalArgumentException.class, () -> kit(Tallies::new).replay("seven", Models.sequential()));
         assertThrows(IllegalArgumentException.class, () -> kit(Tallies::new).replay("7:x", Models.sequential()));
     }

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 
-/** Three nodes that start again: what they said before counts for what it proved, and what they say afterwards is not old. */
+/**
+ * Tests restarts of three nodes: earlier acknowledgements count only while they hold, and later reads are not stale.
+ */
 class RestartTest extends ScriptedGroup {
     @Test
     @DisplayName("C10 K1 an acknowledgement that arrives after its sender has lost its disk counts for nothing")
@@ -19,7 +21,7 @@ class RestartTest extends ScriptedGroup {
         NodeId leader = leader();
         NodeId victim = follower();
         world.network().slow(new SimulatedNetwork.Link(victim, leader), Duration.ofSeconds(1));
-        put(30); // Acknowledged by the victim too, as will be heard a second later.
+        put(30); // The victim acknowledges too, but its replies arrive a second later.
 
         world.node(victim).kill();
         world.disks().of(victim).wipe();
@@ -28,15 +30,15 @@ class RestartTest extends ScriptedGroup {
         world.runFor(Duration.ofSeconds(3));
         world.network().healAll();
 
-        isFollowerAgain(victim);
+        awaitFollower(victim);
         assertEquals(leader, leader());
         assertVoteCounts(victim);
         assertHas(30);
     }
 
     @Test
-    @DisplayName("F12 a group that has started again shows nothing old, and nothing empty, to the first who asks")
-    void whatIsReadRightAfterAStartIsNotOld() {
+    @DisplayName("F12 the first read after a group restart is neither stale nor empty")
+    void readAfterARestartIsNotStale() {
         startGroup();
         for (int round = 1; round <= 10; round++) {
             String value = "round" + round;
@@ -50,14 +52,14 @@ class RestartTest extends ScriptedGroup {
 
     @Test
     @DisplayName("L7 C4 after a loss of power of all nodes at any moment every acknowledged write is there")
-    void afterALossOfPowerAtAnyMomentAllIsThere() {
+    void acknowledgedWritesSurviveAPowerLossAtAnyMoment() {
         startGroup();
         StringBuilder known = new StringBuilder();
         for (int round = 1; round <= 20; round++) {
             known.append(',').append(round);
             assertTrue(done(new RegisterModel.Append("list", "," + round)).endsWith("," + round));
             CompletableFuture<String> late =
-                    asked(new RegisterModel.Put("late" + round, "x")).toCompletableFuture();
+                    executeAsync(new RegisterModel.Put("late" + round, "x")).toCompletableFuture();
             world.runFor(Duration.ofMillis(round));
             boolean acknowledged = late.isDone() && !late.isCompletedExceptionally();
             ALL.forEach(node -> world.node(node).kill());
@@ -71,8 +73,8 @@ class RestartTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("A7 a group that has never been whole elects nobody, and one leader once it is")
-    void aGroupThatHasNeverBeenWholeElectsNobody() {
+    @DisplayName("A7 a new group elects no leader until all its members have started")
+    void newGroupElectsNoLeaderUntilAllMembersStart() {
         start(N1);
         start(N2);
         world.runFor(LONG);

@@ -32,9 +32,12 @@ import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.run.RegisterStore;
 
-/** A simulated group, of three if nothing else is said, with a client, which a test takes through a story. The invariants are checked at every step. */
+/**
+ * Base class for scripted scenarios on a simulated group with one client and, by default, three nodes. The invariants
+ * are checked at every step.
+ */
 abstract class ScriptedGroup {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     static final Duration LONG = Duration.ofSeconds(20);
     static final NodeId N1 = new NodeId("n1");
     static final NodeId N2 = new NodeId("n2");
@@ -55,35 +58,35 @@ abstract class ScriptedGroup {
             2_000,
             SimulatedCluster.SessionBounds.GENEROUS,
             this::watching);
-    final Set<NodeId> everNewcomers = new TreeSet<>();
-    /** At which indexes each node has taken snapshots that its log was then compacted behind. */
+    final Set<NodeId> everRejoined = new TreeSet<>();
+    /** The snapshot indexes at which each node has compacted its log. */
     final Map<NodeId, Set<Long>> compactedAt = new HashMap<>();
 
-    /** The members at first. */
+    /** The initial members. */
     List<NodeId> members() {
         return ALL;
     }
 
-    /** Nodes that are no members at first. */
+    /** Nodes that are not initial members. */
     List<NodeId> spares() {
         return List.of();
     }
 
-    /** What the nodes go by. */
+    /** The Raft settings of all nodes. */
     RaftSettings settings() {
         return SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500));
     }
 
-    /** {@code node} has decided this, and nothing of it is done yet. */
-    void decided(NodeId node, Transition decision) {}
+    /** Called with each transition of {@code node} before it is carried out. */
+    void beforeApplying(NodeId node, Transition decision) {}
 
     RoleObserver watching(NodeId node) {
         return new RoleObserver() {
             @Override
             public void onTransition(RoleState before, Transition transition, LogView now) {
-                decided(node, transition);
+                beforeApplying(node, transition);
                 if (transition.next() instanceof Newcomer) {
-                    everNewcomers.add(node);
+                    everRejoined.add(node);
                 }
                 for (LogMutation write : transition.writes()) {
                     if (write instanceof PrefixCompacted compacted) {
@@ -114,7 +117,7 @@ abstract class ScriptedGroup {
     }
 
     void await(String what, java.util.function.BooleanSupplier condition) {
-        assertTrue(holdsWithin(PATIENCE, condition), () -> "Waited in vain for " + what + ": " + statuses);
+        assertTrue(holdsWithin(MAX_WAIT, condition), () -> "Timed out waiting for " + what + ": " + statuses);
     }
 
     boolean holdsWithin(Duration bound, java.util.function.BooleanSupplier condition) {
@@ -140,9 +143,9 @@ abstract class ScriptedGroup {
         return status == null ? null : status.group().role();
     }
 
-    /** How {@code node} stands, which must be up and answer. */
+    /** Returns the status of {@code node}, which must be up. */
     ReplicaStatus status(NodeId node) {
-        await("an answer of " + node, () -> role(node) != null);
+        await("the status of " + node, () -> role(node) != null);
         return Objects.requireNonNull(statuses.get(node));
     }
 
@@ -164,7 +167,7 @@ abstract class ScriptedGroup {
                 .orElseThrow();
     }
 
-    CompletionStage<String> asked(RegisterModel.Input input) {
+    CompletionStage<String> executeAsync(RegisterModel.Input input) {
         return AskPattern.<Object, String>ask(
                 Objects.requireNonNull(proxy.get()),
                 replyTo -> new RegisterStore.Execute(input, replyTo),
@@ -173,12 +176,12 @@ abstract class ScriptedGroup {
     }
 
     String done(RegisterModel.Input input) {
-        CompletableFuture<String> answer;
-        do { // Whoever writes the same again does no harm.
-            answer = asked(input).toCompletableFuture();
-            await("an answer to " + input, answer::isDone);
-        } while (answer.isCompletedExceptionally());
-        return answer.join();
+        CompletableFuture<String> reply;
+        do { // Retrying the same write is harmless.
+            reply = executeAsync(input).toCompletableFuture();
+            await("a reply to " + input, reply::isDone);
+        } while (reply.isCompletedExceptionally());
+        return reply.join();
     }
 
     void put(int count) {
@@ -193,11 +196,11 @@ abstract class ScriptedGroup {
         }
     }
 
-    void isFollowerAgain(NodeId node) {
-        await(node + " has a say again", () -> role(node) == Role.FOLLOWER);
+    void awaitFollower(NodeId node) {
+        await(node + " to be a follower again", () -> role(node) == Role.FOLLOWER);
     }
 
-    /** Both others go on alone, so the vote of {@code node} counts. */
+    /** Kills the leader and asserts that the other two nodes continue, which needs the vote of {@code node}. */
     void assertVoteCounts(NodeId node) {
         NodeId leader = leader();
         assertNotEquals(node, leader);

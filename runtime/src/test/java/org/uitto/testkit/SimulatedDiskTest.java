@@ -24,7 +24,7 @@ import org.uitto.log.NodeId;
 import org.uitto.testkit.internal.support.SimulatedCorruption;
 import scala.Option;
 
-/** What a persistent actor gets from its disk, and what is left of it after a death. */
+/** Tests the simulated disk through a persistent actor, including what survives a crash. */
 class SimulatedDiskTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final NodeId N1 = new NodeId("n1");
@@ -52,7 +52,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void syncsTogetherWhatGatheredMeanwhile() {
+    void batchesPendingWritesIntoOneSync() {
         startWriter();
         long before = disk().syncCount();
 
@@ -77,7 +77,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void keepsAPrefixOfWhatWasUnderWayWhenTheNodeDies() {
+    void keepsAPrefixOfUnsyncedWritesAfterACrash() {
         Set<Integer> survivors = new HashSet<>();
         for (long seed = 1; seed <= 100; seed++) {
             begin(seed, SimulationConfig.defaults());
@@ -122,7 +122,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void losesTheWritesThatADyingStepStillAskedFor() {
+    void dropsWritesIssuedAfterACrashInTheSameStep() {
         startWriter();
 
         writers.get(0).tell("write and die");
@@ -180,7 +180,7 @@ class SimulatedDiskTest {
         assertEquals(numbers(1, 3), acknowledged);
         assertEquals(4, failed.get(0));
         world.node(N1).kill();
-        startWriter(); // Reading needs no room.
+        startWriter(); // Reading needs no free space.
         assertEquals(numbers(1, 3), recovered);
         disk().fill(false);
         write(7, 9);
@@ -205,7 +205,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void diesBeforeAWriteReachesIt() {
+    void crashBeforeAWriteLosesIt() {
         startWriter();
         disk().beforeEachWrite(() -> world.node(N1).kill());
 
@@ -251,7 +251,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void takesEventsThroughTheirSerializersIfAsked() {
+    void serializesEventsIfConfigured() {
         begin(
                 1,
                 SimulationConfig.of(ConfigFactory.parseString("uitto.simulation.journal.test-serialization = on,"
@@ -316,7 +316,7 @@ class SimulatedDiskTest {
         return IntStream.rangeClosed(first, last).boxed().toList();
     }
 
-    /** Asks for all numbers from first to last in one batch of writes; a persistent actor has one batch under way. */
+    /** Asks to write the numbers from first to last in one batch; a persistent actor has one batch in flight. */
     private record Burst(int first, int last) {}
 
     private record Delete(long toSequenceNr) {}

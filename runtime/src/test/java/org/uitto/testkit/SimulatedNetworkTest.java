@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.SimulatedNetwork.Link;
 
-/** What can happen to messages. */
+/** Tests message delivery, loss, duplication, delay and partitions. */
 class SimulatedNetworkTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
@@ -24,7 +24,7 @@ class SimulatedNetworkTest {
     private final List<Integer> arrived = new ArrayList<>();
 
     @Test
-    void deliversEachMessageOnceWhenCalm() {
+    void deliversEachMessageOnceWithoutFaults() {
         send(A, B, 1_000);
 
         assertEquals(
@@ -60,7 +60,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void losesDoublesDelaysAndReorders() {
+    void dropsDuplicatesDelaysAndReordersMessages() {
         network.conditions(new NetworkConditions(1_000, 1_000_000, 0.1, 0.1, 0.1, 10_000_000));
 
         send(A, B, 10_000);
@@ -91,7 +91,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void stopsWhatIsUnderWayWhenTheLinkIsCut() {
+    void dropsInFlightMessagesWhenTheLinkIsCut() {
         network.send(A, B, 1, arrived::add);
         network.cut(new Link(A, B));
 
@@ -130,7 +130,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void neitherTakesFromNorGivesToTheDead() {
+    void dropsMessagesToAndFromCrashedNodes() {
         world.node(A).begin();
         world.node(B).begin();
         network.send(A, B, 1, arrived::add);
@@ -145,7 +145,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void deliversWhatTheDeadSentWhileAlive() {
+    void deliversMessagesSentBeforeACrash() {
         world.node(A).begin();
         network.send(A, B, 1, arrived::add);
         world.node(A).kill();
@@ -156,7 +156,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void drawsConditionsThatDifferFromSeedToSeed() {
+    void generatesDifferentConditionsForEachSeed() {
         assertEquals(
                 NetworkConditions.drawn(World.ofSeed(1).random("swarm")),
                 NetworkConditions.drawn(World.ofSeed(1).random("swarm")));

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 
-/** Deaths, pauses and clocks of nodes. */
+/** Tests crashes, pauses and clocks of simulated nodes. */
 class SimulatedNodeTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration TICK = Duration.ofMillis(100);
@@ -33,7 +33,7 @@ class SimulatedNodeTest {
     private final List<ActorRef<String>> refs = new ArrayList<>();
 
     @Test
-    void countsItsLives() {
+    void countsItsIncarnations() {
         assertFalse(node.isUp());
         assertEquals("n1-1", node.begin());
         assertThrows(IllegalStateException.class, node::begin);
@@ -91,7 +91,7 @@ class SimulatedNodeTest {
     }
 
     @Test
-    void startsAgainWhereTheOldActorsAreGone() {
+    void restartsWithoutTheOldActors() {
         start(N1, ticking());
         world.runFor(SECOND);
         node.kill();
@@ -105,7 +105,7 @@ class SimulatedNodeTest {
     }
 
     @Test
-    void takesTheActorsOfTheDeadAway() {
+    void removesTheActorsOfACrashedNode() {
         for (int life = 0; life < 200; life++) {
             start(N1, Behaviors.setup(context -> {
                 context.spawn(ticking(), "child").tell("unread");
@@ -139,7 +139,7 @@ class SimulatedNodeTest {
     }
 
     @Test
-    void holdsAPausedNodeAndNoOther() {
+    void pauseAffectsOnlyOneNode() {
         start(N1, ticking());
         start(N2, ticking());
         world.runFor(Duration.ofMillis(50));
@@ -225,7 +225,7 @@ class SimulatedNodeTest {
         world.network().send(N1, N2, message, events::add);
     }
 
-    /** Notes each message, each tick of a timer, and its own end. */
+    /** Records each message, each timer tick, and its own stop. */
     private Behavior<String> ticking() {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay("tick", TICK);

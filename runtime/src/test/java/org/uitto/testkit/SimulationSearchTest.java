@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.testkit.SimulationSearch.Plan;
 import org.uitto.testkit.SimulationSearch.Result;
 
-/** Many seeds at a time. */
+/** Tests running many seeds in parallel. */
 class SimulationSearchTest {
     private static final Duration LONG = Duration.ofHours(1);
 
@@ -31,16 +31,16 @@ class SimulationSearchTest {
     }
 
     @Test
-    void finishesTheRunsUnderWayWhenTimeIsUp() throws Exception {
+    void finishesRunsInProgressAtTheDeadline() throws Exception {
         Result result = search(new Plan(1, 1_000_000, Duration.ZERO, 2));
 
         assertTrue(result.seedCount() >= 1 && result.seedCount() <= 2, result::toString);
     }
 
     @Test
-    void endsAViolationAsAShortStory() throws Exception {
+    void shrinksAViolationToAShortSequence() throws Exception {
         Result result =
-                SimulationSearch.run(new Plan(1, 100, LONG, 1), Sabotages.VOTE_NOT_PERSISTED, LONG, soFar -> {});
+                SimulationSearch.run(new Plan(1, 100, LONG, 1), KnownRaftBug.VOTE_NOT_PERSISTED, LONG, soFar -> {});
 
         String text = String.valueOf(result.violation().orElseThrow().failure().getMessage());
         assertTrue(text.startsWith("A term is durable before it is sent: [n"), text);
@@ -49,7 +49,7 @@ class SimulationSearchTest {
     }
 
     @Test
-    void tellsOfItsProgress() throws Exception {
+    void reportsItsProgress() throws Exception {
         List<Long> counts = new ArrayList<>();
 
         SimulationSearch.run(new Plan(1, 20, LONG, 2), Duration.ofMillis(1), soFar -> counts.add(soFar.seedCount()));
@@ -59,7 +59,7 @@ class SimulationSearchTest {
     }
 
     @Test
-    void countsWhatIsReachedAndNamesWhatIsNot() throws Exception {
+    void reportsReachedAndUnreachedCoverage() throws Exception {
         Coverage coverage = search(new Plan(1, 60, LONG, 2)).coverage();
 
         for (Coverage.Kind kind : Coverage.Kind.values()) {

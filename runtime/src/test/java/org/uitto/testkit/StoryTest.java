@@ -22,7 +22,7 @@ class StoryTest {
     }
 
     @Test
-    void drawsAColumnForEachOfThemAndALineForEachStep() {
+    void rendersAColumnPerParticipantAndALinePerStep() {
         assertEquals("""
                 time/ms     c1    n1    n2
                      1.000  |     *     |     n1 leads term 1
@@ -34,7 +34,7 @@ class StoryTest {
     }
 
     @Test
-    void drawsAPictureThatIsWellFormed() throws Exception {
+    void rendersWellFormedSvg() throws Exception {
         var document = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(new InputSource(new StringReader(story().svg())));

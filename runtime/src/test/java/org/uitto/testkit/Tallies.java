@@ -12,7 +12,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** A list of numbers as a replicated actor, and the same with mistakes in it that users make. */
+/** A replicated list of numbers, and variants of it with typical user mistakes. */
 class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies.Notes> {
     static final Config REGISTRATIONS = ConfigFactory.parseString("""
             uitto.kryo.registrations {
@@ -66,7 +66,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         return (state, event) -> state.with(event.number());
     }
 
-    /** Its event handler looks at the clock. */
+    /** Its event handler reads the clock. */
     static final class LooksAtTheClock extends Tallies {
         @Override
         protected EventHandler<Notes, Noted> eventHandler() {
@@ -74,16 +74,16 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         }
     }
 
-    /** Its event handler looks at a clock that seldom ticks. */
-    static final class LooksAtACalendar extends Tallies {
+    /** Its event handler reads a coarse clock. */
+    static final class ReadsACoarseClock extends Tallies {
         @Override
         protected EventHandler<Notes, Noted> eventHandler() {
             return (state, event) -> state.with(System.currentTimeMillis() / 100);
         }
     }
 
-    /** Its event handler draws lots. */
-    static final class DrawsLots extends Tallies {
+    /** Its event handler uses random numbers. */
+    static final class UsesRandomNumbers extends Tallies {
         @Override
         protected EventHandler<Notes, Noted> eventHandler() {
             return (state, event) ->
@@ -111,7 +111,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         }
     }
 
-    /** What it keeps beside the state is changed long after it was handed out. */
+    /** It keeps references to earlier states and mutates them later. */
     static final class KeepsTheStateToChangeIt extends Tallies {
         private final List<Notes> kept = new ArrayList<>();
 
@@ -160,7 +160,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         }
     }
 
-    /** It counts in a field, which no replication knows of. */
+    /** It counts in a field, which is not replicated. */
     static final class CountsInAField extends Tallies {
         private long count;
 
@@ -179,7 +179,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         }
     }
 
-    /** What it is to do, for a model that is told apart from it. */
+    /** An independent model of the expected behavior. */
     static final class Model implements SequentialModel<Long, Command, Object> {
         @Override
         public Long initial() {

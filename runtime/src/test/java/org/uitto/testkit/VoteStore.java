@@ -5,7 +5,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.RecoveryCompleted;
 
-/** Keeps the votes of one node of the toy: recovers them, then writes each and says so once it is durable. */
+/** Persists the votes of one {@link ElectionToy} node, and confirms each once it is durable. */
 final class VoteStore extends AbstractPersistentActor {
     private final String persistenceId;
     private final ActorRef node;
@@ -14,7 +14,7 @@ final class VoteStore extends AbstractPersistentActor {
     /** A vote for {@code candidate} in {@code term}. */
     record Ballot(long term, String candidate) implements java.io.Serializable {}
 
-    /** What the store tells its node once: the last vote it had kept. */
+    /** Sent once after recovery, with the last persisted vote. */
     record Recovered(Ballot last) {}
 
     /** A ballot that is durable. */

@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One seed, one run. */
+/** The same seed always produces the same run. */
 class WorldDeterminismTest {
     private static final SimulationConfig SERIALIZING = SimulationConfig.of(ConfigFactory.parseString(
             "uitto.simulation.journal.test-serialization = on, pekko.actor.allow-java-serialization = on"));
@@ -79,7 +79,7 @@ class WorldDeterminismTest {
     }
 
     @Test
-    void givesEachConsumerOfChanceItsOwnStream() {
+    void givesEachConsumerItsOwnRandomStream() {
         World world = World.ofSeed(1);
 
         long first = world.random("a").nextLong();
@@ -97,7 +97,7 @@ class WorldDeterminismTest {
     private static String run(long seed) {
         World world = World.ofSeed(seed);
         ElectionToy toy = ElectionToy.start(world, SERIALIZING, 5);
-        toy.harass();
+        toy.startFaults();
         world.runFor(Duration.ofSeconds(20));
         return Long.toHexString(world.trace().hash()) + " steps " + world.steps() + " items "
                 + world.trace().count() + " leaders " + toy.leaders().size();

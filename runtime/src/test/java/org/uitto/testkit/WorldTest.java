@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.uitto.testkit.internal.support.RandomSeeder;
 
-/** Time, order and failure in a world. */
+/** Tests virtual time, ordering and failure handling in a {@link World}. */
 class WorldTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -50,7 +50,7 @@ class WorldTest {
     }
 
     @Test
-    void forgetsWhatWasCancelled() {
+    void doesNotRunCancelledTasks() {
         List<Integer> done = new ArrayList<>();
         List<Timed> timed = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
@@ -176,7 +176,7 @@ class WorldTest {
     }
 
     @Test
-    void showsTheLastOfTheTraceWithAFailure() {
+    void failureIncludesTheEndOfTheTrace() {
         world.trace().keepLast(2);
         List.of("one", "two", "three").forEach(world.trace()::add);
         world.after(1, () -> world.fail(new AssertionError("wrong")));

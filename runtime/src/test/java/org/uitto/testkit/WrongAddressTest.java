@@ -17,7 +17,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 
-/** A member that is not where the group believes it to be: another node hears what is meant for it. */
+/** A member has a wrong address, so another node receives its messages. */
 class WrongAddressTest extends ScriptedGroup {
     private static final NodeId N4 = new NodeId("n4");
 
@@ -28,10 +28,10 @@ class WrongAddressTest extends ScriptedGroup {
         return List.of(N4);
     }
 
-    @ParameterizedTest(name = "E22 the leader hears it: {0}")
+    @ParameterizedTest(name = "E22 the leader receives them: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("E22 whoever hears what is meant for another goes on, and so does the group, over changes of leader")
-    void whatIsMeantForAnotherHarmsNobody(boolean byTheLeader) {
+    @DisplayName("E22 misdirected messages harm neither their receiver nor the group, also across leader changes")
+    void misdirectedMessagesAreHarmless(boolean byTheLeader) {
         startGroup();
         system.spawn("changes", Behaviors.<ChangeReply>ignore(), asker::set);
         put(5);
@@ -49,7 +49,7 @@ class WrongAddressTest extends ScriptedGroup {
         await("another leader", this::hasLeader);
         put(70);
         start(first);
-        isFollowerAgain(first);
+        awaitFollower(first);
         world.runFor(Duration.ofSeconds(5));
         assertVoteCounts(first);
         assertHas(70);

@@ -16,11 +16,10 @@ import org.uitto.testkit.internal.cluster.PlannedFault;
 import org.uitto.testkit.internal.cluster.RunPlan;
 
 class ShrinkerTest {
-    private static final RunPlan DRAWN = RunPlan.generate(3, 3, 4, 20, Faults.of(Faults.Kind.CRASH));
+    private static final RunPlan PLAN = RunPlan.generate(3, 3, 4, 20, Faults.of(Faults.Kind.CRASH));
 
     private static Shrinker<RunPlan> shrinker(int maxRuns, Predicate<RunPlan> fails) {
-        return new Shrinker<>(
-                DRAWN, DRAWN, 1, maxRuns, plan -> Optional.of(plan).filter(fails));
+        return new Shrinker<>(PLAN, PLAN, 1, maxRuns, plan -> Optional.of(plan).filter(fails));
     }
 
     private static boolean has(RunPlan plan, int command) {
@@ -28,8 +27,8 @@ class ShrinkerTest {
     }
 
     @Test
-    void leavesOutAllThatAFailureDoesNotNeed() {
-        int fault = DRAWN.faults().get(2).number();
+    void removesEverythingIrrelevantToTheFailure() {
+        int fault = PLAN.faults().get(2).number();
 
         RunPlan shrunk = shrinker(
                         1_000,
@@ -49,14 +48,14 @@ class ShrinkerTest {
     }
 
     @Test
-    void keepsWhatOnlyFailsAsAWhole() {
+    void keepsAPlanThatCannotBeShrunk() {
         assertEquals(
-                DRAWN.token(),
-                shrinker(1_000, plan -> plan.equals(DRAWN)).shrink().token());
+                PLAN.token(),
+                shrinker(1_000, plan -> plan.equals(PLAN)).shrink().token());
     }
 
     @Test
-    void endsAfterSoManyRuns() {
+    void stopsAtTheRunLimit() {
         AtomicInteger runs = new AtomicInteger();
 
         shrinker(10, plan -> runs.incrementAndGet() > 0 && has(plan, 7)).shrink();
@@ -66,13 +65,13 @@ class ShrinkerTest {
 
     @Test
     void aTokenNamesASelection() {
-        RunPlan some = DRAWN.withCommands(DRAWN.commands().subList(3, 9))
-                .withFaults(DRAWN.faults().subList(0, 2))
+        RunPlan some = PLAN.withCommands(PLAN.commands().subList(3, 9))
+                .withFaults(PLAN.faults().subList(0, 2))
                 .calm()
                 .withInterleaving(2);
 
-        assertEquals(some, DRAWN.select(some.token()));
-        assertEquals(DRAWN, DRAWN.select(DRAWN.token()));
-        assertThrows(IllegalArgumentException.class, () -> DRAWN.select("3:0"));
+        assertEquals(some, PLAN.select(some.token()));
+        assertEquals(PLAN, PLAN.select(PLAN.token()));
+        assertThrows(IllegalArgumentException.class, () -> PLAN.select("3:0"));
     }
 }

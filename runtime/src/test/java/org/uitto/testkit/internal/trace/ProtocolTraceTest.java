@@ -18,13 +18,13 @@ import org.uitto.testkit.ProtocolTraceRun;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.trace.TraceEvent.State;
 
-/** The trace of a run, and that what reads it would notice if it were wrong. */
+/** Tests the protocol trace of a run, and that its validator rejects invalid traces. */
 class ProtocolTraceTest {
     private static final int COUNT = 400;
     private static final List<TraceEvent> TRACE = ProtocolTraceRecorder.events(1, COUNT, InjectedBug.NONE);
 
     @Test
-    void tellsOfAnElectionReplicationACrashAndARestartUnderEverySeed() {
+    void everyTraceCoversElectionReplicationCrashAndRestart() {
         for (long seed = 1; seed <= 40; seed++) {
             List<TraceEvent> trace = ProtocolTraceRecorder.events(seed, COUNT, InjectedBug.NONE);
 
@@ -48,20 +48,20 @@ class ProtocolTraceTest {
                             "ReceiveAppendEntriesRequest",
                             "SendAppendEntriesResponse",
                             "ReceiveAppendEntriesResponse")),
-                    "seed " + seed + " tells only of " + names);
+                    "seed " + seed + " has only " + names);
             assertEquals(COUNT, trace.size());
             assertEquals(4, count(trace, event -> event.name().equals("InitState")), "seed " + seed);
         }
     }
 
     @Test
-    void isTheSameEachTime() {
+    void isDeterministic() {
         assertEquals(TRACE, ProtocolTraceRecorder.events(1, COUNT, InjectedBug.NONE));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {ProtocolTraceRun.MIN_EVENTS, ProtocolTraceRun.MAX_EVENTS})
-    void holdsAllOfItInFewEventsAndInMany(int count) {
+    void isValidAtMinimumAndMaximumLength(int count) {
         for (long seed = 1; seed <= 10; seed++) {
             List<TraceEvent> trace = ProtocolTraceRecorder.events(seed, count, InjectedBug.NONE);
 
@@ -73,7 +73,7 @@ class ProtocolTraceTest {
     }
 
     @Test
-    void writesTheLinesOfTheFormat() {
+    void writesEventsAsJsonLines() {
         TraceEvent begins = new TraceEvent(
                 "BecomeCandidate",
                 "1",
@@ -121,7 +121,7 @@ class ProtocolTraceTest {
                 event -> event.name().equals("ReceiveAppendEntriesResponse")
                         && !event.message().orElseThrow().from().equals(event.node()));
         TraceMessage acknowledgement = trace.get(counted).message().orElseThrow();
-        for (int i = counted; i >= 0; i--) { // From when it was sent on its sender is not ready.
+        for (int i = counted; i >= 0; i--) { // Removes the sender's Ready events after the send.
             TraceEvent event = trace.get(i);
             if (event.name().equals("SendAppendEntriesResponse")
                     && event.message().equals(Optional.of(acknowledgement))) {
@@ -135,7 +135,7 @@ class ProtocolTraceTest {
     }
 
     @Test
-    void refusesAMessageThatNobodySent() {
+    void refusesAMessageThatWasNeverSent() {
         List<TraceEvent> trace = new ArrayList<>(TRACE);
         int received = first(trace, event -> event.name().equals("ReceiveAppendEntriesRequest"));
 

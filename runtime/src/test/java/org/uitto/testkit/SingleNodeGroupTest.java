@@ -9,20 +9,20 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 
 /** A group of one node, which is a majority by itself. */
-class GroupOfOneTest extends ScriptedGroup {
+class SingleNodeGroupTest extends ScriptedGroup {
     @Override
     List<NodeId> members() {
         return List.of(N1);
     }
 
     @Test
-    @DisplayName("C24 C25 a node alone in its group has all that it acknowledged before it answers anything")
-    void aNodeAloneHasAllThatItAcknowledged() {
+    @DisplayName("C24 C25 a single node recovers all acknowledged writes before it replies")
+    void singleNodeRecoversAllAcknowledgedWrites() {
         startGroup();
         for (int round = 1; round <= 8; round++) {
             done(new RegisterModel.Append("list", "," + round));
             CompletableFuture<String> doubtful =
-                    asked(new RegisterModel.Append("other", "x")).toCompletableFuture();
+                    executeAsync(new RegisterModel.Append("other", "x")).toCompletableFuture();
             world.node(N1).kill();
             start(N1);
 

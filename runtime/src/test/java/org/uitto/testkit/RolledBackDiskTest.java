@@ -17,17 +17,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.internal.run.RegisterStore;
 
-/** Disks on which there is something else than their nodes left there: old copies, and the data of a group that was given up. */
-class SetBackDiskTest extends ScriptedGroup {
+/** Tests nodes that start on the wrong data: an old copy of their disk, or the data of an abandoned group. */
+class RolledBackDiskTest extends ScriptedGroup {
     @Test
-    @DisplayName("a copy that ends with what was never committed is mended, and commits none of it")
-    void anOldCopyDoesNotCommitItsEnd() {
+    @DisplayName("an old copy that ends with uncommitted entries is repaired, and commits none of them")
+    void oldCopyDoesNotCommitItsUncommittedTail() {
         startGroup();
         put(5);
         NodeId victim = leader();
         List<NodeId> others = ALL.stream().filter(node -> !node.equals(victim)).toList();
         world.network().partition(List.of(victim, new NodeId("client")), others);
-        asked(new RegisterModel.Put("never", "committed")); // Reaches the leader's disk and nobody else.
+        executeAsync(new RegisterModel.Put("never", "committed")); // Reaches only the leader's disk.
         world.runFor(Duration.ofMillis(100));
         world.node(victim).kill();
         SimulatedDisk.DiskCopy copy = world.disks().of(victim).copy();
@@ -35,25 +35,25 @@ class SetBackDiskTest extends ScriptedGroup {
         world.network().healAll();
         await("another leader", () -> hasLeader() && !leader().equals(victim));
         put(10);
-        isFollowerAgain(victim);
+        awaitFollower(victim);
 
         world.node(victim).kill();
         world.disks().of(victim).putBack(copy);
         cluster.invariants().onDataLoss(victim);
-        everNewcomers.clear();
+        everRejoined.clear();
         start(victim);
 
-        await(victim + " is recognised", () -> everNewcomers.contains(victim));
-        isFollowerAgain(victim);
+        await(victim + " is recognised", () -> everRejoined.contains(victim));
+        awaitFollower(victim);
         assertHas(10);
         await("equal states", this::statesAreEqual);
     }
 
-    /** How many values the group that was given up had, beside the ten of the one that follows: fewer entries, as many, or more. */
+    /** The abandoned group has fewer, as many or more values than the ten of the new group. */
     @ParameterizedTest
     @ValueSource(ints = {4, 10, 40})
-    @DisplayName("data of a group that was given up, of the same name and nodes, take no part in the one that follows")
-    void dataOfAnEarlierGroupTakeNoPart(int formerValues) {
+    @DisplayName("data of an abandoned group with the same name and nodes does not join the new group")
+    void nodeWithDataOfAnEarlierGroupDoesNotJoin(int formerValues) {
         startGroup();
         for (int i = 1; i <= formerValues; i++) {
             done(new RegisterModel.Put("key" + i, "former" + i));
@@ -73,20 +73,20 @@ class SetBackDiskTest extends ScriptedGroup {
 
         world.node(victim).kill();
         world.disks().of(victim).putBack(Objects.requireNonNull(former.get(victim)));
-        List<String> ends = new ArrayList<>();
-        cluster.startWithForeignData(victim, new RegisterStore(), ends::add);
+        List<String> halts = new ArrayList<>();
+        cluster.startWithForeignData(victim, new RegisterStore(), halts::add);
         await("a report of " + victim, () -> status(victim).group().trouble().isPresent());
 
         String trouble = status(victim).group().trouble().orElseThrow();
         assertTrue(trouble.contains("another group of this name"), trouble);
         assertEquals(Optional.empty(), status(victim).group().leader());
-        assertEquals(List.of(), ends, "only a recovery halts a node");
+        assertEquals(List.of(), halts, "only a recovery halts a node");
         assertHas(10);
         world.node(victim).kill();
         world.disks().of(victim).wipe();
         cluster.invariants().onDataLoss(victim);
         start(victim);
-        isFollowerAgain(victim);
+        awaitFollower(victim);
         await("equal states", this::statesAreEqual);
     }
 

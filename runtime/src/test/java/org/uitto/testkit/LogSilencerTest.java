@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.uitto.testkit.Tallies.Note;
 
-/** What users see of a run that finds nothing wrong: one line, though all is logged. */
-class HushedTest {
+/** A successful run prints one line, even with all logging enabled. */
+class LogSilencerTest {
     private static final List<String> LOGGERS = List.of(org.slf4j.Logger.ROOT_LOGGER_NAME, "org.uitto.role");
 
-    /** Keeps what this thread logs. */
-    private static final class Kept extends AppenderBase<ILoggingEvent> {
+    /** Collects the log lines of this thread. */
+    private static final class CollectingAppender extends AppenderBase<ILoggingEvent> {
         private final Thread thread = Thread.currentThread();
         private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
@@ -44,9 +44,9 @@ class HushedTest {
     }
 
     @Test
-    void aRunThatFindsNothingPrintsOneLineThoughAllIsLogged() {
-        Kept kept = new Kept();
-        kept.start();
+    void successfulRunPrintsOneLineEvenAtTraceLevel() {
+        CollectingAppender appender = new CollectingAppender();
+        appender.start();
         List<Logger> loggers = LOGGERS.stream()
                 .map(name -> (Logger) LoggerFactory.getLogger(name))
                 .toList();
@@ -54,19 +54,19 @@ class HushedTest {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = System.out;
         loggers.forEach(logger -> logger.setLevel(Level.TRACE));
-        loggers.get(0).addAppender(kept);
+        loggers.get(0).addAppender(appender);
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
             checkATally();
         } finally {
             System.setOut(out);
-            loggers.get(0).detachAppender(kept);
+            loggers.get(0).detachAppender(appender);
             for (int i = 0; i < levels.size(); i++) {
                 loggers.get(i).setLevel(levels.get(i));
             }
         }
 
-        assertEquals(List.of(), List.copyOf(kept.lines));
+        assertEquals(List.of(), List.copyOf(appender.lines));
         String line = printed.toString(StandardCharsets.UTF_8);
         assertTrue(
                 line.matches(

@@ -13,24 +13,24 @@ import org.junit.jupiter.api.Test;
 import org.uitto.testkit.internal.run.RunSetup;
 import org.uitto.testkit.internal.support.Fault;
 
-/** What the runs are made of. */
-class FaultDrawsTest {
+/** Tests the faults and settings that are generated for simulation runs. */
+class FaultGeneratorTest {
     @Test
-    void strikesWithEveryKindOfFault() {
+    void injectsEveryKindOfFault() {
         Set<String> all = EnumSet.complementOf(EnumSet.copyOf(Fault.ADMINISTRATIVE)).stream()
                 .map(Fault::name)
                 .collect(Collectors.toSet());
-        Set<String> struck = new HashSet<>();
+        Set<String> injected = new HashSet<>();
 
-        for (long seed = 1; seed <= 300 && !struck.containsAll(all); seed++) {
-            struck.addAll(RaftSimulation.run(seed).faults().keySet());
+        for (long seed = 1; seed <= 300 && !injected.containsAll(all); seed++) {
+            injected.addAll(RaftSimulation.run(seed).faults().keySet());
         }
 
-        assertEquals(all, struck);
+        assertEquals(all, injected);
     }
 
     @Test
-    void drawsAMixOfItsOwnForEachSeed() {
+    void generatesADifferentMixForEachSeed() {
         Set<Map<String, Integer>> mixes = LongStream.rangeClosed(1, 20)
                 .mapToObj(seed -> RaftSimulation.run(seed).faults())
                 .collect(Collectors.toSet());
@@ -39,7 +39,7 @@ class FaultDrawsTest {
     }
 
     @Test
-    void takesNoSnapshotWhereASeedWantsNone() {
+    void takesNoSnapshotIfTheSeedDisablesThem() {
         long without = LongStream.rangeClosed(1, 100)
                 .filter(seed -> RunSetup.generate(World.ofSeed(seed)).snapshotAfterBytes() == Long.MAX_VALUE)
                 .findFirst()

@@ -17,8 +17,8 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.internal.LogView;
 import org.uitto.testkit.internal.support.InjectedBug;
 
-/** Rules broken on purpose, each as some real system has shipped it. */
-enum Sabotages implements InjectedBug {
+/** Deliberate violations of Raft's rules, each of which a real system has shipped. */
+enum KnownRaftBug implements InjectedBug {
     /** Term and vote stay in memory (scenarios A1 to A3). */
     VOTE_NOT_PERSISTED {
         @Override
@@ -41,7 +41,7 @@ enum Sabotages implements InjectedBug {
             return decision.next(leader.withCommitIndex(Math.max(leader.commitIndex(), byQuorum)));
         }
     },
-    /** What waits for the disk leaves at once (scenario C4). */
+    /** Messages that should wait for the disk are sent immediately (scenario C4). */
     ACKNOWLEDGED_BEFORE_DURABLE {
         @Override
         public Transition replace(RoleState before, Transition decision, LogView log) {
@@ -50,7 +50,7 @@ enum Sabotages implements InjectedBug {
             return decision.saying(atOnce, List.of());
         }
     },
-    /** A node that has lost its disk goes on as if nothing had been on it (scenario A15). */
+    /** A node that has lost its disk continues as an ordinary follower (scenario A15). */
     LOST_DISK_GOES_ON {
         @Override
         public Transition replace(RoleState before, Transition decision, LogView log) {
@@ -59,7 +59,7 @@ enum Sabotages implements InjectedBug {
                     : decision;
         }
     },
-    /** What a newcomer has stored counts like what a follower has (scenario A15). */
+    /** Entries stored by a rejoining node count like those of a follower (scenario A15). */
     NEWCOMER_ACKNOWLEDGES {
         @Override
         public Transition replace(RoleState before, Transition decision, LogView log) {
@@ -76,7 +76,7 @@ enum Sabotages implements InjectedBug {
                     : outbound;
         }
     },
-    /** A follower claims all of its log to match, whatever the request has proved of it (scenario C3). */
+    /** A follower reports its whole log as matching, beyond what the request proves (scenario C3). */
     CREDITED_WITH_TOO_MUCH {
         @Override
         public Transition replace(RoleState before, Transition decision, LogView log) {
@@ -87,11 +87,11 @@ enum Sabotages implements InjectedBug {
             return decision.saying(
                     decision.sendNow(),
                     decision.sendOnceDurable().stream()
-                            .map(outbound -> boasting(outbound, last.index()))
+                            .map(outbound -> withMatchIndex(outbound, last.index()))
                             .toList());
         }
 
-        private Outbound boasting(Outbound outbound, long lastIndex) {
+        private Outbound withMatchIndex(Outbound outbound, long lastIndex) {
             return outbound.message() instanceof AppendEntriesReply reply && reply.outcome() instanceof Matched
                     ? new Outbound(
                             outbound.to(), new AppendEntriesReply(reply.term(), reply.from(), new Matched(lastIndex)))

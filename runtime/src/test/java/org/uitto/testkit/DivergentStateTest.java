@@ -16,9 +16,9 @@ import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.testkit.internal.run.RegisterStore;
 import org.uitto.testkit.internal.support.StateCorruptor;
 
-/** A replica whose state has come to differ from the others' is found within seconds, and gets theirs. */
-class SpoiledStateTest extends ScriptedGroup {
-    private static final Duration FOUND_WITHIN = Duration.ofSeconds(10);
+/** A replica whose state has diverged is detected within seconds, and gets the state of the majority. */
+class DivergentStateTest extends ScriptedGroup {
+    private static final Duration REPAIRED_WITHIN = Duration.ofSeconds(10);
 
     private final StateCorruptor states = new StateCorruptor();
 
@@ -32,7 +32,7 @@ class SpoiledStateTest extends ScriptedGroup {
         cluster.start(node, new InterceptedBehavior<>(new RegisterStore(), states.on(node)));
     }
 
-    private boolean areAlike() {
+    private boolean replicasAgree() {
         List<ReplicaStatus> all = cluster.nodes().stream().map(this::status).toList();
         Set<String> digests = all.stream().map(ReplicaStatus::stateDigest).collect(Collectors.toSet());
         return digests.size() == 1
@@ -40,45 +40,45 @@ class SpoiledStateTest extends ScriptedGroup {
                 && all.stream().allMatch(status -> status.group().trouble().isEmpty());
     }
 
-    private void spoil(NodeId node) {
+    private void diverge(NodeId node) {
         states.corrupt(node);
         done(new RegisterModel.Put("spoiled", "on " + node));
-        await(node + " to have forgotten it", () -> states.corrupted().contains(node));
+        await(node + " to have dropped the event", () -> states.corrupted().contains(node));
     }
 
     @Test
-    @DisplayName("a follower that forgets an event gets the state of the majority, and has it after a restart too")
-    void aFollowerIsMended() {
+    @DisplayName("a follower that drops an event gets the state of the majority, and keeps it after a restart")
+    void divergedFollowerIsRepaired() {
         startGroup();
         put(5);
         NodeId follower = follower();
 
-        spoil(follower);
+        diverge(follower);
 
-        assertTrue(holdsWithin(FOUND_WITHIN, this::areAlike), () -> "Not mended: " + statuses);
+        assertTrue(holdsWithin(REPAIRED_WITHIN, this::replicasAgree), () -> "Not repaired: " + statuses);
         world.node(follower).kill();
         start(follower);
-        isFollowerAgain(follower);
-        assertTrue(areAlike(), () -> "Spoiled again by its disk: " + statuses);
+        awaitFollower(follower);
+        assertTrue(replicasAgree(), () -> "Diverged again after recovery: " + statuses);
     }
 
     @Test
-    @DisplayName("a leader that forgets an event hands over, and what was forgotten is there again")
-    void aLeaderIsMended() {
+    @DisplayName("a leader that drops an event transfers leadership, and the event is restored")
+    void divergedLeaderIsRepaired() {
         startGroup();
         put(5);
         NodeId before = leader();
 
-        spoil(before);
+        diverge(before);
 
-        assertTrue(holdsWithin(FOUND_WITHIN, this::areAlike), () -> "Not mended: " + statuses);
+        assertTrue(holdsWithin(REPAIRED_WITHIN, this::replicasAgree), () -> "Not repaired: " + statuses);
         assertEquals("on " + before, done(new RegisterModel.Get("spoiled")));
         assertHas(5);
     }
 
     @Test
-    @DisplayName("a state that differs is found while writes go on and on, and nodes die")
-    void isFoundUnderLoad() {
+    @DisplayName("divergence is detected under continuous writes and crashes")
+    void divergenceIsRepairedUnderLoad() {
         startGroup();
         NodeId follower = follower();
         states.corrupt(follower);
@@ -92,39 +92,39 @@ class SpoiledStateTest extends ScriptedGroup {
         }
 
         assertEquals(Set.of(follower), states.corrupted());
-        assertTrue(holdsWithin(FOUND_WITHIN, this::areAlike), () -> "Not mended: " + statuses);
+        assertTrue(holdsWithin(REPAIRED_WITHIN, this::replicasAgree), () -> "Not repaired: " + statuses);
         assertHas(10);
     }
 
     @Test
-    @DisplayName("while one of three is away nobody can say which of two is right")
-    void withoutAMajorityNobodyIsMended() {
+    @DisplayName("while one of three nodes is down, there is no majority to decide which state is correct")
+    void repairWaitsForAMajority() {
         startGroup();
         put(5);
         NodeId away = follower();
         world.node(away).kill();
         NodeId other = follower();
 
-        spoil(other);
+        diverge(other);
 
         await(
-                "both to say so",
+                "both to report it",
                 () -> List.of(other, leader()).stream()
                         .allMatch(node -> status(node).group().trouble().isPresent()));
         start(away);
-        isFollowerAgain(away);
+        awaitFollower(away);
         done(new RegisterModel.Put("more", "writes"));
-        assertTrue(holdsWithin(FOUND_WITHIN, this::areAlike), () -> "Not mended: " + statuses);
+        assertTrue(holdsWithin(REPAIRED_WITHIN, this::replicasAgree), () -> "Not repaired: " + statuses);
     }
 
     @Test
-    @DisplayName("the comparison wakes no group, and keeps none from resting")
-    void aGroupAtRestIsLeftAlone() {
+    @DisplayName("the consistency check writes nothing in an idle group")
+    void checkWritesNothingInAnIdleGroup() {
         startGroup();
         put(5);
         await("a first comparison", () -> {
             world.runFor(Duration.ofSeconds(1));
-            return areAlike();
+            return replicasAgree();
         });
         long lastIndex = status(leader()).appliedIndex();
 

@@ -20,31 +20,31 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.TransferOutcome.Result;
 
-/** Leadership is handed over on demand (thesis §3.10), under load and to nodes that can't take it. */
-class TransferTest extends ScriptedGroup {
+/** Tests leadership transfer on request (thesis §3.10), under load and to nodes that cannot take over. */
+class LeadershipTransferScenarioTest extends ScriptedGroup {
     private final AtomicReference<@Nullable ActorRef<TransferOutcome>> outcomes = new AtomicReference<>();
-    private final List<TransferOutcome> told = new ArrayList<>();
+    private final List<TransferOutcome> received = new ArrayList<>();
 
-    private TransferOutcome handedOver(NodeId from, Optional<NodeId> target) {
+    private TransferOutcome transfer(NodeId from, Optional<NodeId> target) {
         if (outcomes.get() == null) {
             system.spawn(
                     "outcomes",
                     Behaviors.<TransferOutcome>receiveMessage(outcome -> {
-                        told.add(outcome);
+                        received.add(outcome);
                         return Behaviors.same();
                     }),
                     outcomes::set);
             world.runFor(Duration.ofMillis(10));
         }
-        told.clear();
+        received.clear();
         cluster.transferLeadership(from, target, java.util.Objects.requireNonNull(outcomes.get()));
-        await("an outcome", () -> !told.isEmpty());
-        return told.get(0);
+        await("an outcome", () -> !received.isEmpty());
+        return received.get(0);
     }
 
     @Test
     @DisplayName("G4 the node that is named leads, and no ask fails meanwhile")
-    void theNodeThatIsNamedLeads() {
+    void namedTargetBecomesLeader() {
         startGroup();
         for (int round = 0; round < 10; round++) {
             NodeId before = leader();
@@ -55,13 +55,13 @@ class TransferTest extends ScriptedGroup {
                     .orElseThrow();
             List<CompletableFuture<String>> asks = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
-                asks.add(asked(new RegisterModel.Put("key" + (i + 1), "value" + (i + 1)))
+                asks.add(executeAsync(new RegisterModel.Put("key" + (i + 1), "value" + (i + 1)))
                         .toCompletableFuture());
             }
 
             assertEquals(
                     new TransferOutcome(Result.TRANSFERRED, Optional.of(target)),
-                    handedOver(before, Optional.of(target)));
+                    transfer(before, Optional.of(target)));
 
             assertEquals(target, leader());
             await("all answers", () -> asks.stream().allMatch(CompletableFuture::isDone));
@@ -71,13 +71,13 @@ class TransferTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("without a name the one that can take over soonest leads")
-    void withoutANameTheLikeliestLeads() {
+    @DisplayName("without a target, the most up-to-date follower becomes leader")
+    void transferWithoutATargetSelectsAFollower() {
         startGroup();
         put(5);
         NodeId before = leader();
 
-        TransferOutcome outcome = handedOver(before, Optional.empty());
+        TransferOutcome outcome = transfer(before, Optional.empty());
 
         assertEquals(Result.TRANSFERRED, outcome.result());
         assertNotEquals(Optional.of(before), outcome.leader());
@@ -85,8 +85,9 @@ class TransferTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("G2 a node that is down, unknown or the leader itself is no successor, and who does not lead says so")
-    void whoCantTakeOverIsNoSuccessor() {
+    @DisplayName(
+            "G2 a transfer to a down node, an unknown node or the leader itself is refused, as is one sent to a follower")
+    void refusesAnIneligibleTarget() {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -94,29 +95,27 @@ class TransferTest extends ScriptedGroup {
         world.node(down).kill();
         world.runFor(LONG);
 
-        assertEquals(Result.NO_SUCCESSOR, handedOver(leader, Optional.of(down)).result());
-        assertEquals(
-                Result.NO_SUCCESSOR, handedOver(leader, Optional.of(leader)).result());
+        assertEquals(Result.NO_SUCCESSOR, transfer(leader, Optional.of(down)).result());
+        assertEquals(Result.NO_SUCCESSOR, transfer(leader, Optional.of(leader)).result());
         assertEquals(
                 Result.NO_SUCCESSOR,
-                handedOver(leader, Optional.of(new NodeId("n9"))).result());
-        assertEquals(Result.NOT_LEADER, handedOver(follower(), Optional.empty()).result());
+                transfer(leader, Optional.of(new NodeId("n9"))).result());
+        assertEquals(Result.NOT_LEADER, transfer(follower(), Optional.empty()).result());
         assertEquals(leader, leader());
     }
 
     @Test
-    @DisplayName("G2 a successor that goes away costs a pause, after which the leader leads on")
-    void aSuccessorThatGoesAwayCostsAPause() {
+    @DisplayName("G2 a transfer to a stalled node causes a pause, after which the leader continues")
+    void abandonsATransferToAStalledNode() {
         startGroup();
         put(5);
         NodeId leader = leader();
         NodeId target = follower();
-        world.disks().of(target).stall(); // It answers heartbeats, and can't take over.
+        world.disks().of(target).stall(); // It replies to heartbeats, but cannot take over.
         CompletableFuture<String> before =
-                asked(new RegisterModel.Put("key6", "value6")).toCompletableFuture();
+                executeAsync(new RegisterModel.Put("key6", "value6")).toCompletableFuture();
 
-        assertEquals(
-                new TransferOutcome(Result.ABANDONED, Optional.of(leader)), handedOver(leader, Optional.of(target)));
+        assertEquals(new TransferOutcome(Result.ABANDONED, Optional.of(leader)), transfer(leader, Optional.of(target)));
 
         await("the answer", before::isDone);
         assertEquals(leader, leader());
@@ -125,17 +124,17 @@ class TransferTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("G5 after an attempt in vain a leader that is to stop hands over to another node")
-    void afterAnAttemptInVainAnotherNodeLeads() {
+    @DisplayName("G5 after a transfer times out, a leader that is shutting down transfers to another node")
+    void selectsAnotherTargetAfterATimedOutTransfer() {
         startGroup();
         put(5);
         NodeId leader = leader();
         NodeId target = follower();
         world.disks().of(target).stall();
-        asked(new RegisterModel.Put("key6", "value6"));
-        assertEquals(Result.ABANDONED, handedOver(leader, Optional.of(target)).result());
+        executeAsync(new RegisterModel.Put("key6", "value6"));
+        assertEquals(Result.ABANDONED, transfer(leader, Optional.of(target)).result());
 
-        TransferOutcome outcome = handedOver(leader, Optional.empty());
+        TransferOutcome outcome = transfer(leader, Optional.empty());
 
         assertEquals(Result.TRANSFERRED, outcome.result());
         assertNotEquals(Optional.of(target), outcome.leader());
@@ -144,18 +143,18 @@ class TransferTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("G5 however often leadership is asked for, commands wait no longer than for one attempt")
-    void whoeverAsksAgainAndAgainStopsNobody() {
+    @DisplayName("G5 repeated transfer requests delay commands by at most one attempt")
+    void repeatedRequestsDoNotStarveCommands() {
         startGroup();
         put(5);
         NodeId leader = leader();
         NodeId target = follower();
-        handedOver(leader, Optional.of(leader)); // To nobody: but somebody is there to be told from now on.
+        transfer(leader, Optional.of(leader)); // Refused; this only creates the actor that receives the outcomes.
         world.disks().of(target).stall();
-        asked(new RegisterModel.Put("key6", "value6"));
+        executeAsync(new RegisterModel.Put("key6", "value6"));
         world.runFor(Duration.ofMillis(300));
-        AtomicBoolean goesOn = new AtomicBoolean(true);
-        askAgainAndAgain(target, goesOn);
+        AtomicBoolean running = new AtomicBoolean(true);
+        requestRepeatedly(target, running);
 
         for (int i = 0; i < 10; i++) {
             long beganNanos = world.nowNanos();
@@ -163,38 +162,37 @@ class TransferTest extends ScriptedGroup {
             Duration waited = Duration.ofNanos(world.nowNanos() - beganNanos);
             assertTrue(waited.compareTo(Duration.ofSeconds(1)) < 0, "One attempt takes 500 ms, and this " + waited);
         }
-        goesOn.set(false);
+        running.set(false);
         world.disks().of(target).release();
     }
 
-    private void askAgainAndAgain(NodeId target, AtomicBoolean goesOn) {
+    private void requestRepeatedly(NodeId target, AtomicBoolean running) {
         world.after(Duration.ofMillis(150), () -> {
-            if (goesOn.get()) {
+            if (running.get()) {
                 ALL.forEach(node -> cluster.transferLeadership(
                         node, Optional.of(target), java.util.Objects.requireNonNull(outcomes.get())));
-                askAgainAndAgain(target, goesOn);
+                requestRepeatedly(target, running);
             }
         });
     }
 
     @Test
-    @DisplayName("G6 a successor that never hears its order costs a pause, and no election")
-    void anOrderThatIsLostForEverCostsAPause() {
+    @DisplayName("G6 a lost TimeoutNow causes a pause, but no election")
+    void lostTimeoutNowCausesNoElection() {
         startGroup();
         put(5);
         NodeId leader = leader();
         NodeId target = follower();
         long term = status(leader).group().term();
-        world.runFor(Duration.ofSeconds(1)); // So that the target has all, and only the order is missing.
+        world.runFor(Duration.ofSeconds(1)); // So that the target has caught up, and only TimeoutNow is lost.
 
         world.network().cut(new SimulatedNetwork.Link(leader, target));
 
-        assertEquals(
-                new TransferOutcome(Result.ABANDONED, Optional.of(leader)), handedOver(leader, Optional.of(target)));
+        assertEquals(new TransferOutcome(Result.ABANDONED, Optional.of(leader)), transfer(leader, Optional.of(target)));
         put(10);
         assertEquals(term, status(leader).group().term());
         world.network().healAll();
-        isFollowerAgain(target);
+        awaitFollower(target);
         assertHas(10);
         assertEquals(term, status(leader).group().term());
     }

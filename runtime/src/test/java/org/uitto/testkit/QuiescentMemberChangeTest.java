@@ -15,8 +15,8 @@ import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftSettings;
 
-/** A group that is woken for a change of its members. */
-class MemberChangeAtRestTest extends ScriptedGroup {
+/** Tests a membership change that wakes a quiescent group. */
+class QuiescentMemberChangeTest extends ScriptedGroup {
     private final AtomicReference<ActorRef<ChangeReply>> asker = new AtomicReference<>();
 
     @Override
@@ -29,7 +29,7 @@ class MemberChangeAtRestTest extends ScriptedGroup {
     }
 
     @Test
-    void doesNotTakeTheDeadForLiving() {
+    void doesNotCountADeadVoterAsAliveAfterWaking() {
         startGroup();
         system.spawn("changes", Behaviors.<ChangeReply>ignore(), asker::set);
         put(5);

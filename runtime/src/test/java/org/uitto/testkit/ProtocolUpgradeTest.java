@@ -29,8 +29,8 @@ import org.uitto.role.internal.RaftInput.ChangeReply.Refused;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.internal.run.RegisterStore;
 
-/** A group whose nodes are updated from one version to the next, one after the other, until it agrees on that. */
-class AgreementTest extends ScriptedGroup {
+/** Tests a rolling update of a group's nodes, followed by the upgrade of its protocol version. */
+class ProtocolUpgradeTest extends ScriptedGroup {
     private static final int EARLIER = 2;
     private static final int LATER = 3;
     private static final NodeId N4 = new NodeId("n4");
@@ -50,9 +50,9 @@ class AgreementTest extends ScriptedGroup {
         return super.settings().withVersion(EARLIER);
     }
 
-    /** The leader dies a while after it has begun an agreement. */
+    /** Kills the leader {@code deathAfter} after it starts an upgrade. */
     @Override
-    void decided(NodeId node, Transition decision) {
+    void beforeApplying(NodeId node, Transition decision) {
         boolean begins = decision.next() instanceof Leader
                 && decision.writes().stream()
                         .anyMatch(write -> write instanceof EntriesAppended appended
@@ -89,7 +89,7 @@ class AgreementTest extends ScriptedGroup {
         world.node(node).kill();
         cluster.update(node, version);
         start(node);
-        await(node + " has a say again", () -> role(node) == Role.FOLLOWER || role(node) == Role.LEADER);
+        await(node + " to be a voter again", () -> role(node) == Role.FOLLOWER || role(node) == Role.LEADER);
     }
 
     private void updateAll() {
@@ -100,7 +100,7 @@ class AgreementTest extends ScriptedGroup {
     }
 
     private void agree() {
-        await("the agreement", () -> {
+        await("the upgrade", () -> {
             if (agreed() < LATER && hasLeader()) {
                 ask();
             }
@@ -113,8 +113,8 @@ class AgreementTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("a group agrees on nothing while a node does not speak it, and can be taken back until then")
-    void agreesOnNothingWhileANodeDoesNotSpeakIt() {
+    @DisplayName("a group does not upgrade while a node lacks the version, and can be downgraded until then")
+    void refusesToUpgradeWhileANodeLacksTheVersion() {
         startGroup();
         put(5);
         NodeId last = leader();
@@ -130,7 +130,7 @@ class AgreementTest extends ScriptedGroup {
                 byLeader.reason().contains("The leader, " + last + ", supports only protocol version 2"),
                 byLeader.reason());
         restart(last, EARLIER);
-        await("a leader that speaks the later one", () -> hasLeader() && !leader().equals(last));
+        await("a leader that supports the later version", () -> hasLeader() && !leader().equals(last));
         await("the refusal that names it", () -> {
             ask();
             return replies.get(replies.size() - 1) instanceof Refused refused
@@ -144,16 +144,16 @@ class AgreementTest extends ScriptedGroup {
         assertHas(5);
     }
 
-    @ParameterizedTest(name = "the leader dies {0} ms after it has begun an agreement, which is whole or not at all")
+    @ParameterizedTest(name = "an upgrade is atomic when the leader crashes {0} ms after starting it")
     @ValueSource(longs = {0, 1, 2, 5, 20, 60})
-    void anAgreementIsWholeOrNotAtAllWheneverTheLeaderDies(long millis) {
+    void upgradeIsAtomicWheneverTheLeaderCrashes(long millis) {
         startGroup();
         put(5);
         updateAll();
         deathAfter = Duration.ofMillis(millis);
         NodeId leader = leader();
 
-        await("an agreement that is begun", () -> {
+        await("the start of an upgrade", () -> {
             if (world.node(leader).isUp() && hasLeader() && leader().equals(leader)) {
                 ask();
             }
@@ -164,7 +164,7 @@ class AgreementTest extends ScriptedGroup {
         start(leader);
         agree();
 
-        put(60); // Their logs are cut behind snapshots, which know it too.
+        put(60); // The logs are compacted, and the snapshots contain the version too.
         for (NodeId node : ALL) {
             restart(node, LATER);
             assertEquals(LATER, status(node).group().configuration().version());
@@ -174,8 +174,8 @@ class AgreementTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("a member that comes later is told of the agreement, be it by a snapshot")
-    void whoComesLaterIsToldOfIt() {
+    @DisplayName("a member that joins later learns the version, also from a snapshot")
+    void newMemberLearnsTheAgreedVersion() {
         startGroup();
         updateAll();
         agree();
@@ -197,8 +197,8 @@ class AgreementTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("a node that is taken back after the agreement ends, says why, and goes on once it is updated again")
-    void whoIsTakenBackAfterTheAgreementEnds() {
+    @DisplayName("a node that is downgraded after the upgrade halts with the reason, and resumes once it is updated")
+    void nodeDowngradedAfterTheUpgradeHalts() {
         startGroup();
         put(5);
         updateAll();
@@ -206,26 +206,25 @@ class AgreementTest extends ScriptedGroup {
         NodeId back = follower();
         world.node(back).kill();
         cluster.update(back, EARLIER);
-        List<String> words = new ArrayList<>();
+        List<String> haltReasons = new ArrayList<>();
 
-        cluster.startWithForeignData(back, new RegisterStore(), words::add);
-        await("its end", () -> !words.isEmpty());
-        assertTrue(words.get(0).contains("have upgraded to protocol version 3"), words.get(0));
-        assertTrue(words.get(0).contains("this node supports only version 2"), words.get(0));
+        cluster.startWithForeignData(back, new RegisterStore(), haltReasons::add);
+        await("it to halt", () -> !haltReasons.isEmpty());
+        assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));
+        assertTrue(haltReasons.get(0).contains("this node supports only version 2"), haltReasons.get(0));
         put(7);
 
         world.node(back).kill();
         cluster.update(back, LATER);
         start(back);
-        isFollowerAgain(back);
+        awaitFollower(back);
         assertVoteCounts(back);
         assertHas(7);
     }
 
     @Test
-    @DisplayName(
-            "a node that is taken back while the others agree ends as soon as it hears of it, and writes nothing of it")
-    void whoWasAwayWhenTheOthersAgreedEnds() {
+    @DisplayName("a downgraded node with an empty disk halts as soon as it learns of the upgrade, without storing it")
+    void downgradedNodeHaltsWhenItLearnsOfTheUpgrade() {
         startGroup();
         put(5);
         updateAll();
@@ -235,12 +234,12 @@ class AgreementTest extends ScriptedGroup {
         world.disks().of(away).wipe();
         cluster.invariants().onDataLoss(away);
         cluster.update(away, EARLIER);
-        List<String> words = new ArrayList<>();
+        List<String> haltReasons = new ArrayList<>();
 
-        cluster.startWithForeignData(away, new RegisterStore(), words::add);
+        cluster.startWithForeignData(away, new RegisterStore(), haltReasons::add);
 
-        await("its end", () -> !words.isEmpty());
-        assertTrue(words.get(0).contains("have upgraded to protocol version 3"), words.get(0));
+        await("it to halt", () -> !haltReasons.isEmpty());
+        assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));
         put(7);
         assertHas(7);
     }

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 
-/** Three nodes whose disks hang, or lose what was not synced: who leads then, and what is still there. */
-class DiskTroubleTest extends ScriptedGroup {
+/** Tests leadership and durability on three nodes whose disks hang or lose unsynced data. */
+class DiskFaultTest extends ScriptedGroup {
     @Test
-    @DisplayName("H12 a leader whose disk hangs gives leadership up, although its followers are a quorum without it")
-    void aLeaderWhoseDiskHangsGivesLeadershipUp() {
+    @DisplayName("H12 a leader whose disk hangs steps down, although its followers are a quorum without it")
+    void leaderStepsDownWhenItsDiskHangs() {
         startGroup();
         put(5);
         NodeId stalled = leader();
@@ -28,14 +28,14 @@ class DiskTroubleTest extends ScriptedGroup {
         assertNotEquals(stalled, leader());
         assertHas(6);
         world.disks().of(stalled).release();
-        isFollowerAgain(stalled);
+        awaitFollower(stalled);
         assertVoteCounts(stalled);
         assertHas(6);
     }
 
     @Test
-    @DisplayName("H13 a follower whose disk hangs holds up neither the leader nor the other follower")
-    void aFollowerWhoseDiskHangsHoldsUpNobody() {
+    @DisplayName("H13 a follower whose disk hangs blocks neither the leader nor the other follower")
+    void hangingFollowerDiskDoesNotBlockTheGroup() {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -47,15 +47,14 @@ class DiskTroubleTest extends ScriptedGroup {
 
         assertEquals(leader, leader());
         world.disks().of(stalled).release();
-        isFollowerAgain(stalled);
+        awaitFollower(stalled);
         assertVoteCounts(stalled);
         assertHas(80);
     }
 
     @Test
-    @DisplayName(
-            "H14 while all disks are slow nobody stands for election, and what is written is acknowledged, only later")
-    void whileAllDisksAreSlowNobodyStandsForElection() {
+    @DisplayName("H14 slow disks on all nodes cause no election, and only delay acknowledgements")
+    void slowDisksCauseNoElection() {
         startGroup();
         put(5);
         NodeId leader = leader();
@@ -73,7 +72,7 @@ class DiskTroubleTest extends ScriptedGroup {
 
     @Test
     @DisplayName("H14 A14 an election on slow disks ends after a few terms, although each vote waits for its write")
-    void anElectionOnSlowDisksEnds() {
+    void electionOnSlowDisksCompletes() {
         startGroup();
         put(5);
         NodeId lost = leader();
@@ -95,24 +94,24 @@ class DiskTroubleTest extends ScriptedGroup {
     }
 
     @Test
-    @DisplayName("H6 when all nodes lose power during a partition, what was acknowledged is there afterwards")
-    void whatWasAcknowledgedSurvivesALossOfPowerOfAll() {
+    @DisplayName("H6 acknowledged writes survive a power loss of all nodes during a partition")
+    void acknowledgedWritesSurviveATotalPowerLoss() {
         startGroup();
         put(20);
         NodeId cutOff = leader();
         world.network().isolate(cutOff);
         put(40);
 
-        // What no node has synced is lost, on all of them at once.
+        // All nodes lose their unsynced data at once.
         List<NodeId> others = ALL.stream().filter(node -> !node.equals(cutOff)).toList();
-        asked(new RegisterModel.Put("late", "perhaps"));
+        executeAsync(new RegisterModel.Put("late", "perhaps"));
         ALL.forEach(node -> world.node(node).kill());
         ALL.forEach(this::start);
         await("a leader on the side of the two", () -> others.stream().anyMatch(node -> role(node) == Role.LEADER));
         assertHas(40);
 
         world.network().rejoin(cutOff);
-        isFollowerAgain(cutOff);
+        awaitFollower(cutOff);
         assertVoteCounts(cutOff);
         assertHas(40);
     }

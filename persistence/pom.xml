@@ -54,7 +54,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode>
-          <!-- What is for users, as UsersSideTest of the runtime has it. -->
+          <!-- What is for users, as PublicApiTest of the runtime has it. -->
           <sourceFileIncludes>
             <include>org/uitto/damage/DamagedEvents.java</include>
             <include>org/uitto/damage/package-info.java</include>

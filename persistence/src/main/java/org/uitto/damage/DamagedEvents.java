@@ -9,6 +9,6 @@ public interface DamagedEvents {
 
     /** Returns the first of {@code failure} and its causes that reports corrupt events, if any. */
     static Optional<DamagedEvents> in(Throwable failure) {
-        return Causes.first(DamagedEvents.class, failure);
+        return ExceptionCauses.first(DamagedEvents.class, failure);
     }
 }

@@ -4,6 +4,6 @@ package org.uitto.damage;
 public interface DamagedSnapshot {
     /** Returns whether {@code failure} or one of its causes reports a corrupt snapshot. */
     static boolean isIn(Throwable failure) {
-        return Causes.first(DamagedSnapshot.class, failure).isPresent();
+        return ExceptionCauses.first(DamagedSnapshot.class, failure).isPresent();
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ClassFields;
-import org.uitto.kryo.internal.Contents;
+import org.uitto.kryo.internal.ContainerView;
 import org.uitto.kryo.internal.HashCodes;
 import org.uitto.kryo.internal.LibraryType;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
@@ -111,7 +111,7 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
 
     private void writeFields(Kryo kryo, Output output, Object value) {
         if (byFields == null || !canWriteFields || !HashCodes.areStable(library.contents(value))) {
-            throw new KryoException("A " + value.getClass().getName() + " cannot be written by its fields.");
+            throw new KryoException("A " + value.getClass().getName() + " cannot be serialized field by field.");
         }
         boolean wasWithin = progress.isWithinFields;
         progress.isWithinFields = true;
@@ -125,14 +125,15 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
     @Override
     public Object read(Kryo kryo, Input input, Class<?> type) {
         if (byFields == null) {
-            throw new KryoException("No " + type.getName() + " is ever written under the id " + id + ".");
+            throw new KryoException(
+                    "Unexpected id " + id + ": a " + type.getName() + " is never serialized with this id.");
         }
         Object value = byFields.read(kryo, input, type);
         if (!canWriteFields) {
             return value;
         }
         // Stored hash codes may be those of another JVM, and a ListBuffer refers to its last cell twice.
-        Contents contents = library.contents(value);
+        ContainerView contents = library.contents(value);
         return HashCodes.areStable(contents) && !(value instanceof ListBuffer)
                 ? value
                 : library.factory()

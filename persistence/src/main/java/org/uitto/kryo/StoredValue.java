@@ -140,7 +140,8 @@ public final class StoredValue {
             byte[] schemas = input.readBytes(input.readVarInt(true));
             read.add(new ShapeReader(((UittoKryo) kryo).schemas()).read(schemas, 0, schemas.length));
         } else if (number < 0 || number > read.size()) {
-            throw new KryoException("A stored value refers to schemas " + number + " of " + read.size() + ".");
+            throw new KryoException(
+                    "A stored value refers to schema set " + number + ", but only " + read.size() + " have been read.");
         }
         return new StoredValue(input.readBytes(input.readVarInt(true)), read.get(number));
     }

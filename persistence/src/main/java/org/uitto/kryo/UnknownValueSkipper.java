@@ -113,7 +113,8 @@ final class UnknownValueSkipper {
             case RECORD -> {
                 int count = input.readVarInt(true);
                 if (count != schema.parts().size()) {
-                    throw new KryoException("A record of " + schema.parts().size() + " components has " + count);
+                    throw new KryoException("A record has " + count + " components, but its schema has "
+                            + schema.parts().size());
                 }
                 skipFields(kryo, input, schema, depth);
             }

@@ -107,7 +107,7 @@ public sealed interface LogMutation {
         public PrefixCompacted {
             if (base.index() > snapshot.position().index()) {
                 throw new IllegalArgumentException(
-                        "A log compacted up to " + base + " would lack what follows " + snapshot);
+                        "Cannot compact the log up to " + base + ", which is beyond " + snapshot);
             }
         }
 

@@ -13,8 +13,8 @@ import org.apache.pekko.annotation.InternalApi;
 public record StoredSnapshot(SnapshotInfo info, int slot, int partBytes) {
     public StoredSnapshot {
         if (slot < 0 || slot > 1 || partBytes < 1) {
-            throw new IllegalArgumentException(
-                    "Snapshots are in slot 0 or 1 and in parts of at least a byte, not " + slot + " and " + partBytes);
+            throw new IllegalArgumentException("Invalid snapshot slot " + slot + " or part size " + partBytes
+                    + ": the slot must be 0 or 1, and the part size positive");
         }
     }
 

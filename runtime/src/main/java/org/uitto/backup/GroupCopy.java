@@ -98,7 +98,7 @@ final class GroupCopy {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
             List<Source> replies = replies();
-            List<Source> current = CurrentHistory.among(group, replies);
+            List<Source> current = BackupSourceSelector.among(group, replies);
             Optional<Source> best = current.stream()
                     .filter(reply -> reply.extent().sound() && reply.extent().commitIndex() >= committed)
                     .max(Comparator.comparing((Source reply) -> !reply.extent().leads())
@@ -178,7 +178,7 @@ final class GroupCopy {
      */
     boolean reachesBackTo(Source source, LogPosition last, Configuration baseConfiguration) throws IOException {
         Extent extent = source.extent();
-        boolean isSameGroup = CurrentHistory.shareStorage(baseConfiguration, source.configuration());
+        boolean isSameGroup = BackupSourceSelector.shareStorage(baseConfiguration, source.configuration());
         if (!isSameGroup || last.index() < extent.base().index() || last.index() > extent.commitIndex()) {
             return false;
         } else if (last.index() == extent.base().index()) {

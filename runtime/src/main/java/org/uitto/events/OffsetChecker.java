@@ -81,12 +81,12 @@ final class OffsetChecker {
                     cause + " and does not descend from history " + last.history()
                             + (isFresh
                                     ? ": the offset is from another group, or from an earlier one of this name."
-                                    : ", so the histories part at that index or earlier."),
+                                    : ", so the histories diverge at that index or earlier."),
                     Optional.empty());
         }
         long index = shared.getAsLong();
         return new HistoryDivergedException(
-                cause + ". The histories part after index " + index + ".",
+                cause + ". The histories diverge after index " + index + ".",
                 Optional.of(new EventOffset(index, 0, latest.idAt(index))));
     }
 }

@@ -66,7 +66,7 @@ public final class UittoMetrics implements AutoCloseable {
         // On the Raft dispatcher, the meters keep working even if the application's handlers block all of their
         // threads.
         ActorRef<Object> watch = system.systemActorOf(
-                MetricsWatch.create(
+                MeterUpdater.create(
                         operations,
                         node,
                         new GroupMeterRegistry(
@@ -88,7 +88,7 @@ public final class UittoMetrics implements AutoCloseable {
     @Override
     public void close() {
         unsubscribe.run();
-        watch.tell(MetricsWatch.Stop.INSTANCE);
+        watch.tell(MeterUpdater.Stop.INSTANCE);
         removed.completeOnTimeout(false, REMOVAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }

@@ -207,7 +207,7 @@ public final class ArteryTransport implements PeerTransport {
         }
         Heartbeat withoutCommit = new Heartbeat(beat.term(), beat.from(), 0, beat.round(), beat.awaited());
         return new PeerEnvelope(
-                envelope.group(), envelope.start(), envelope.contact(), withoutCommit, envelope.allegiance());
+                envelope.group(), envelope.start(), envelope.contact(), withoutCommit, envelope.senderInfo());
     }
 
     /** Returns whether {@code message} can be batched, because neither a command nor an election waits for it. */

@@ -45,7 +45,7 @@ final class ClockExchange {
 
     /** Notes the sender of {@code envelope} as a node to ask, if its version knows the request. */
     void onEnvelope(PeerEnvelope envelope) {
-        if (envelope.allegiance().version() >= ProtocolVersion.THIRD) {
+        if (envelope.senderInfo().version() >= ProtocolVersion.THIRD) {
             ReplicaAddress.parse(envelope.contact()).ifPresent(address -> add(address.contact()));
         }
     }

@@ -7,14 +7,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.uitto.replicated.Cases.Case;
+import org.uitto.replicated.HandlerCases.Case;
 
 /**
  * Builds a {@link CommandHandler} from cases, which are tried in the order in which they were added. The builder is
  * itself a handler, so {@code build()} is optional after {@code onAnyCommand}.
  */
 public final class CommandHandlerBuilder<Command, Event, State> implements CommandHandler<Command, Event, State> {
-    private final Cases<State, Command, Effect<Event, State>> cases = new Cases<>("command");
+    private final HandlerCases<State, Command, Effect<Event, State>> cases = new HandlerCases<>("command");
 
     CommandHandlerBuilder() {}
 

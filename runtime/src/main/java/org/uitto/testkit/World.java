@@ -347,10 +347,10 @@ public final class World {
 
     private void requireOwnThread() {
         if (Thread.currentThread() != thread) {
-            IllegalStateException wrongThread =
-                    new IllegalStateException("Thread " + Thread.currentThread().getName()
-                            + " touched the world of seed " + seed + ", which only thread " + thread.getName()
-                            + " may: what is simulated must not start threads or complete futures on other executors");
+            IllegalStateException wrongThread = new IllegalStateException(
+                    "Thread " + Thread.currentThread().getName() + " accessed the simulation of seed " + seed
+                            + ", which is confined to thread " + thread.getName()
+                            + ": simulated code must not start threads or complete futures on other executors");
             failure = new SimulationFailure(this, wrongThread);
             throw wrongThread;
         }

@@ -30,7 +30,7 @@ final class EnvelopeCodec {
     private EnvelopeCodec() {}
 
     static void write(Output output, KryoLimits limits, PeerEnvelope envelope) {
-        SenderInfo senderInfo = envelope.allegiance();
+        SenderInfo senderInfo = envelope.senderInfo();
         LogLayout.writeGroup(output, envelope.group());
         LogLayout.writeStorage(output, envelope.start().storage());
         new NotedNumber(envelope.start().incarnation(), KINDS.indexOf(senderInfo.kind())).write(output);

@@ -36,7 +36,7 @@ class SimulateCommandTest {
 
         assertEquals(0, run.exitCode(), run.err());
         assertTrue(run.out().contains("verdict: ok seeds=6 first-seed=1 "), run.out());
-        assertTrue(run.out().contains("Reached of the rules by role: "), run.out());
+        assertTrue(run.out().contains("Coverage of rules by role: "), run.out());
         assertTrue(run.out().contains("never: "), run.out());
     }
 

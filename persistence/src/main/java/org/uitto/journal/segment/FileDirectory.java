@@ -103,7 +103,7 @@ public final class FileDirectory implements Directory {
         long unforcedBytes = 0;
         long offset = 0;
         while (offset < sizeBytes && !hurry.getAsBoolean()) {
-            ByteBuffer zeros = Zeros.chunk(sizeBytes - offset);
+            ByteBuffer zeros = ZeroFiller.chunk(sizeBytes - offset);
             file.write(zeros, offset);
             offset += zeros.limit();
             unforcedBytes += zeros.limit();
@@ -113,7 +113,7 @@ public final class FileDirectory implements Directory {
             }
         }
         if (offset < sizeBytes) {
-            file.write(Zeros.chunk(1), sizeBytes - 1);
+            file.write(ZeroFiller.chunk(1), sizeBytes - 1);
         }
         file.channel.force(true);
     }

@@ -146,9 +146,9 @@ final class SegmentAllocator implements Closeable {
         RecycledFile old = sizeBytes == settings.segmentSizeBytes() ? recycled.poll() : null;
         if (old != null) {
             try (DataFile file = directory.open(old.name)) {
-                Zeros.put(file, 0, SegmentHeader.BYTES);
+                ZeroFiller.put(file, 0, SegmentHeader.BYTES);
                 // The rest may be sparse, if the writer did not wait for the preallocation.
-                Zeros.put(file, old.end, sizeBytes);
+                ZeroFiller.put(file, old.end, sizeBytes);
                 file.force();
             } catch (IOException e) {
                 deleteAfterFailure(e, old.name);

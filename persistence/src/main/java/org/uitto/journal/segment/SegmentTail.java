@@ -61,7 +61,7 @@ final class SegmentTail {
             throw corruption(end, "no complete record is there, but one of a later group is at " + later.getAsInt());
         }
         boolean isTorn = isTorn(end, group);
-        Zeros.put(file, end, used);
+        ZeroFiller.put(file, end, used);
         file.force();
         if (isTorn) {
             warnings.accept("Truncated a torn tail of " + directory.path() + "/" + file.name() + " at offset " + end

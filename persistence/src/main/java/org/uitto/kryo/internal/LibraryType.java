@@ -106,7 +106,8 @@ public record LibraryType(
     }
 
     /** Returns the contents of a value of this type. */
-    public Contents contents(Object value) {
-        return new Contents(items.apply(value), form.isMap, form.isOrdered, form.isHashed, comparator.apply(value));
+    public ContainerView contents(Object value) {
+        return new ContainerView(
+                items.apply(value), form.isMap, form.isOrdered, form.isHashed, comparator.apply(value));
     }
 }

@@ -188,7 +188,7 @@ final class OptionalLibraries {
     }
 
     private static LibraryType jdkSorted(int tag, String names, Form form, LibraryType.Factory factory) {
-        return jdkBased(tag, names, form, factory).sortedBy(Contents::comparatorOf);
+        return jdkBased(tag, names, form, factory).sortedBy(ContainerView::comparatorOf);
     }
 
     private static LibraryType constant(int tag, String names, LibraryType.Factory factory) {

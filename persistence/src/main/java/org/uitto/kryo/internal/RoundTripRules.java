@@ -49,7 +49,9 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
     }
 
     private boolean isOpaque(Object value) {
-        return !ClassFields.isJdk(value.getClass()) && isOpaque.test(value.getClass()) && Contents.of(value) == null;
+        return !ClassFields.isJdk(value.getClass())
+                && isOpaque.test(value.getClass())
+                && ContainerView.of(value) == null;
     }
 
     @Override
@@ -62,7 +64,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
             return value != null;
         }
         boolean isRestructured = isOpaque.test(type);
-        if (isRestructured && !(ValueSites.isScalar(field.getType()) && accessorOf(field) != null)) {
+        if (isRestructured && !(UncheckedClassFinder.isScalar(field.getType()) && accessorOf(field) != null)) {
             return false;
         }
         boolean maySkip = isRestructured
@@ -112,8 +114,8 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
 
     @Override
     public @Nullable String inspect(Object before, Object after) {
-        Contents contents = Contents.of(before);
-        Contents copied = Contents.of(after);
+        ContainerView contents = ContainerView.of(before);
+        ContainerView copied = ContainerView.of(after);
         if (contents != null && copied != null) {
             String found = lostOrder(before, after, contents, copied);
             found = found != null ? found : lostKey(before, contents, copied);
@@ -126,7 +128,8 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
         return before.getClass().isRecord() ? null : storedHash(before);
     }
 
-    private static @Nullable String lostOrder(Object before, Object after, Contents contents, Contents copied) {
+    private static @Nullable String lostOrder(
+            Object before, Object after, ContainerView contents, ContainerView copied) {
         boolean promisesOrder =
                 before instanceof SortedSet || before instanceof SortedMap || before instanceof LinkedHashSet;
         if (promisesOrder
@@ -154,7 +157,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
         return clone.keySet().iterator().next() != first;
     }
 
-    private @Nullable String lostKey(Object before, Contents contents, Contents copied) {
+    private @Nullable String lostKey(Object before, ContainerView contents, ContainerView copied) {
         if (!contents.isHashed() || copied.isMap() != contents.isMap()) {
             return null;
         }
@@ -186,7 +189,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
             return null;
         }
         for (Field field : ClassFields.of(type)) {
-            boolean isProperty = ValueSites.isScalar(field.getType())
+            boolean isProperty = UncheckedClassFinder.isScalar(field.getType())
                     && ClassFields.isSerialized(field)
                     && (!field.getType().isPrimitive() || accessorOf(field) != null);
             if (isProperty
@@ -248,8 +251,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
         for (Field field : difference.fields()) {
             if (field.isSynthetic()) {
                 return found + " " + field.getDeclaringClass().getName()
-                        + " is an inner, local or anonymous class, and what it uses"
-                        + " of its surroundings is not serialized. Make it a static nested class or a record.";
+                        + " is an inner, local or anonymous class, and its enclosing instance and captured variables are not serialized. Make it a static nested class or a record.";
             } else if (Modifier.isTransient(field.getModifiers())) {
                 return found + " The field " + nameOf(field)
                         + " is transient, and no code was found that rebuilds it before each use."

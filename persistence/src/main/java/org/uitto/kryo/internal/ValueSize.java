@@ -30,7 +30,7 @@ public final class ValueSize {
     }
 
     private static void addParts(Object value, List<Object> parts, int maxCount) {
-        Contents contents = Contents.of(value);
+        ContainerView contents = ContainerView.of(value);
         if (contents == null) {
             ClassFields.of(value.getClass()).stream()
                     .filter(ClassFields::isSerialized)

@@ -41,7 +41,7 @@ final class EntityIdCollector {
                         () -> JdbcTables.listJournal(system.classicSystem(), journal.plugin(), ids::add), blocking)
                 : Stages.of(system, journal.persistenceIds().runWith(Sink.foreach(ids::add), system))
                         .exceptionally(failure -> {
-                            throw Plugins.unavailable(journal.plugin(), failure);
+                            throw SourcePlugins.unavailable(journal.plugin(), failure);
                         });
         return listed.thenApplyAsync(
                 done -> {

@@ -26,13 +26,13 @@ final class EntityTransfer {
     private final ImportRun run;
     private final String entityId;
     private final String persistenceId;
-    private final Translator translator;
+    private final ImportTranslator translator;
     private final ImportProgress progress;
 
     /** The sequence number of the last old event that the entity has. */
     private volatile long imported;
 
-    EntityTransfer(ImportRun run, String entityId, Translator translator, ImportProgress progress) {
+    EntityTransfer(ImportRun run, String entityId, ImportTranslator translator, ImportProgress progress) {
         this.run = run;
         this.entityId = entityId;
         this.persistenceId = run.plan().source + entityId;
@@ -73,8 +73,7 @@ final class EntityTransfer {
                             .orElse("To import its snapshot, name the old snapshot store with withSnapshotStore."));
         } else if (store.isEmpty()) {
             progress.warn(
-                    "Some entities lack events, which withGaps accepts. If events were deleted after a snapshot,"
-                            + " these entities are wrong: forget them, and name the old snapshot store with withSnapshotStore.");
+                    "Some entities lack events, which withGaps accepts. If events were deleted after a snapshot, the state of these entities is incorrect: discard them with EntityImport.forget, and name the old snapshot store with withSnapshotStore.");
         }
         return events(next);
     }

@@ -26,7 +26,7 @@ record ImportRun(
 
     CompletionStage<ImportOutcome> start() {
         ImportProgress progress = new ImportProgress();
-        Translator translator = new Translator(plan, journal, progress);
+        ImportTranslator translator = new ImportTranslator(plan, journal, progress);
         Cancellable reporting = system.scheduler()
                 .scheduleAtFixedRate(
                         PROGRESS_INTERVAL,
@@ -43,7 +43,7 @@ record ImportRun(
                 .thenApply(done -> progress.outcome());
     }
 
-    private CompletionStage<Done> transfer(String entityId, Translator translator, ImportProgress progress) {
+    private CompletionStage<Done> transfer(String entityId, ImportTranslator translator, ImportProgress progress) {
         return CompletableFuture.completedFuture(new EntityTransfer(this, entityId, translator, progress))
                 .thenCompose(EntityTransfer::start)
                 .handle((done, failure) -> {

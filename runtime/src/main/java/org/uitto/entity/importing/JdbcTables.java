@@ -30,13 +30,13 @@ final class JdbcTables {
 
     /** Returns whether {@code plugin} belongs to {@code pekko-persistence-jdbc} and uses one of its own table layouts. */
     static boolean isJdbc(Config config, String plugin) {
-        return Plugins.text(config, plugin + ".class").startsWith(PACKAGE)
-                && Plugins.text(config, plugin + ".dao").startsWith(PACKAGE);
+        return SourcePlugins.text(config, plugin + ".class").startsWith(PACKAGE)
+                && SourcePlugins.text(config, plugin + ".dao").startsWith(PACKAGE);
     }
 
     /** Returns the write plugin of a JDBC read journal, if it is configured for the same database and table. */
     static Optional<String> writePluginOf(Config config, String readJournal) {
-        String write = Plugins.text(config, readJournal + ".write-plugin");
+        String write = SourcePlugins.text(config, readJournal + ".write-plugin");
         if (!isJdbc(config, readJournal) || !isJdbc(config, write)) {
             return Optional.empty();
         }
@@ -100,9 +100,9 @@ final class JdbcTables {
                 }
             }
         } catch (ReflectiveOperationException e) {
-            throw Plugins.unavailable(plugin, Objects.requireNonNullElse(e.getCause(), e));
+            throw SourcePlugins.unavailable(plugin, Objects.requireNonNullElse(e.getCause(), e));
         } catch (SQLException e) {
-            throw Plugins.unavailable(plugin, e);
+            throw SourcePlugins.unavailable(plugin, e);
         }
     }
 
@@ -112,7 +112,7 @@ final class JdbcTables {
 
     private static void query(Connection connection, Config table, Consumer<String> ids) throws SQLException {
         String quote = connection.getMetaData().getIdentifierQuoteString();
-        String schema = Plugins.text(table, "schemaName").trim();
+        String schema = SourcePlugins.text(table, "schemaName").trim();
         String sql = "SELECT DISTINCT " + quote + table.getString("columnNames.persistenceId") + quote + " FROM "
                 + (schema.isEmpty() ? "" : quote + schema + quote + ".")
                 + quote + table.getString("tableName") + quote;

@@ -30,7 +30,7 @@ final class SourceJournal {
     /** @throws ConfigurationException if {@code plugin} is not a read journal, or cannot do what {@code plan} needs */
     SourceJournal(ActorSystem<?> system, String plugin, ImportPlan plan) {
         Config config = system.settings().config();
-        if (!Plugins.isConfigured(config, plugin)) {
+        if (!SourcePlugins.isConfigured(config, plugin)) {
             throw new ConfigurationException(plugin + ": there is no such setting." + HINT);
         }
         this.system = system;
@@ -85,7 +85,7 @@ final class SourceJournal {
 
     /** Returns the events from a sequence number, inclusive. Fails with a {@link RunFailedException} if the journal is unavailable. */
     Source<StoredEvent, ?> events(String persistenceId, long from) {
-        return Plugins.failingRunIfUnavailable(
+        return SourcePlugins.failingRunIfUnavailable(
                 system, plugin, read(persistenceId, from), read(persistenceId, Long.MAX_VALUE / 2));
     }
 

@@ -29,7 +29,7 @@ final class SourceReader {
     }
 
     private final KryoCodec codec;
-    private final Translator translator;
+    private final ImportTranslator translator;
     private final Start start;
 
     /** The size of a batch, unless a single event is larger. */
@@ -55,7 +55,7 @@ final class SourceReader {
     private long currentBytes;
 
     /** @param lastImported the sequence number of the entity's last imported event */
-    SourceReader(ActorSystem<?> system, Translator translator, String entityId, long lastImported, Start start) {
+    SourceReader(ActorSystem<?> system, ImportTranslator translator, String entityId, long lastImported, Start start) {
         Config config = system.settings().config();
         this.codec = KryoCodec.get(system);
         this.translator = translator;

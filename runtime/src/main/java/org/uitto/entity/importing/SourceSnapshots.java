@@ -40,12 +40,12 @@ final class SourceSnapshots {
      * @throws org.apache.pekko.ConfigurationException if the plugin is not a snapshot store
      */
     SourceSnapshots(ActorSystem<?> system, @Nullable String named) {
-        String id = named != null ? named : Plugins.text(system.settings().config(), DEFAULT_PLUGIN);
+        String id = named != null ? named : SourcePlugins.text(system.settings().config(), DEFAULT_PLUGIN);
         this.system = system;
         this.plugin = id.equals(NO_STORE) ? "" : id;
         this.store = plugin.isEmpty()
                 ? null
-                : Plugins.start(
+                : SourcePlugins.start(
                         system,
                         plugin,
                         SnapshotStore.class,
@@ -64,7 +64,7 @@ final class SourceSnapshots {
         }
         return Stages.of(
                 system,
-                Plugins.failingRunIfUnavailable(system, plugin, load(store, persistenceId), load(store, PROBE))
+                SourcePlugins.failingRunIfUnavailable(system, plugin, load(store, persistenceId), load(store, PROBE))
                         .runWith(Sink.head(), system));
     }
 

@@ -41,7 +41,7 @@ final class WriteJournal {
     WriteJournal(ActorSystem<?> system, String plugin) {
         Config config = system.settings().config();
         this.system = system;
-        this.journal = Plugins.start(
+        this.journal = SourcePlugins.start(
                 system,
                 plugin,
                 AsyncWriteJournal.class,

@@ -58,11 +58,11 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
                     return this;
                 })
                 .onMessage(TransferLeadership.class, request -> {
-                    request.answer().accept(TransferReply.NOT_LEADER);
+                    request.onReply().accept(TransferReply.NOT_LEADER);
                     return this;
                 })
                 .onMessage(ChangeMembers.class, request -> {
-                    request.answer().accept(new ChangeReply.NotLeader());
+                    request.onReply().accept(new ChangeReply.NotLeader());
                     return this;
                 })
                 .onAnyMessage(ignored -> this)

@@ -53,7 +53,7 @@ final class BootstrapGuard {
             return false;
         }
         PeerMessage message = envelope.message();
-        if (envelope.allegiance().group().isPresent()
+        if (envelope.senderInfo().group().isPresent()
                 && !node.setup.configuration().isMember(message.from())) {
             onExistingGroup(envelope);
         }

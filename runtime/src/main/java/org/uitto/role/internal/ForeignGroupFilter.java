@@ -34,7 +34,7 @@ final class ForeignGroupFilter {
     /** Classifies the sender of {@code envelope}, given the identity of this node's group if it is known. */
     Origin originOf(PeerEnvelope envelope, Optional<GroupIdentity> own) {
         NodeId from = envelope.message().from();
-        SenderInfo sender = envelope.allegiance();
+        SenderInfo sender = envelope.senderInfo();
         senders.put(from, sender);
         if (own.isEmpty() || sender.kind() == SenderInfo.Kind.UNAWARE) {
             return Origin.PEER;
@@ -52,14 +52,14 @@ final class ForeignGroupFilter {
      */
     static Origin originOfLostNode(PeerEnvelope envelope) {
         boolean isHelloRequest = envelope.message() instanceof PeerMessage.Hello
-                && envelope.allegiance().kind()
+                && envelope.senderInfo().kind()
                         != SenderInfo.Kind.UNAWARE; // Release 0.1 would exchange hellos endlessly.
         return isHelloRequest || !isHelloOrReply(envelope.message()) ? Origin.UNDECLARED : Origin.FOREIGN;
     }
 
     /** Returns whether {@code envelope} comes from the group that this node's group has replaced. */
     static boolean isFromPredecessor(PeerEnvelope envelope, Optional<GroupIdentity> own) {
-        return envelope.allegiance()
+        return envelope.senderInfo()
                 .group()
                 .filter(former -> own.filter(mine -> !mine.equals(former) && mine.succeeds(former))
                         .isPresent())
@@ -86,7 +86,7 @@ final class ForeignGroupFilter {
      */
     boolean isFromSuccessor(PeerEnvelope envelope, Optional<GroupIdentity> known, StorageId own) {
         Optional<GroupIdentity> other =
-                envelope.allegiance().group().filter(group -> !known.equals(Optional.of(group)));
+                envelope.senderInfo().group().filter(group -> !known.equals(Optional.of(group)));
         boolean isSuccessor = other.filter(group ->
                         group.fences(own) || known.filter(group::succeeds).isPresent())
                 .isPresent();

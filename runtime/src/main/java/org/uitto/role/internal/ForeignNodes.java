@@ -74,7 +74,7 @@ public final class ForeignNodes {
         if (isNotice(envelope)) {
             weight = (int) (((HelloReply) envelope.message()).known().value() - 1);
         } else if (ForeignGroupFilter.isLeaderMessage(envelope.message())
-                && envelope.allegiance().version() < ProtocolVersion.THIRD) {
+                && envelope.senderInfo().version() < ProtocolVersion.THIRD) {
             weight = UNKNOWN_WEIGHT;
         }
         sightings.put(node, new Sighting(node, addressOf(envelope), group, weight, nowNanos));

@@ -23,11 +23,11 @@ final class Halted {
                     return Behaviors.same();
                 })
                 .onMessage(TransferLeadership.class, request -> {
-                    request.answer().accept(TransferReply.NOT_LEADER);
+                    request.onReply().accept(TransferReply.NOT_LEADER);
                     return Behaviors.same();
                 })
                 .onMessage(ChangeMembers.class, request -> {
-                    request.answer().accept(new ChangeReply.NotLeader());
+                    request.onReply().accept(new ChangeReply.NotLeader());
                     return Behaviors.same();
                 })
                 .onAnyMessage(ignored -> Behaviors.same())

@@ -129,7 +129,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
         return orHalt(() -> {
             Transition decision = evaluate(rules -> rules.onTransfer(request.target()));
             boolean isRefused = decision.refusal().isPresent();
-            request.answer().accept(isRefused ? TransferReply.NO_SUCCESSOR : TransferReply.BEGUN);
+            request.onReply().accept(isRefused ? TransferReply.NO_SUCCESSOR : TransferReply.BEGUN);
             return isRefused ? this : performAndSwitch(decision);
         });
     }
@@ -138,7 +138,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
     Behavior<RaftInput> onChangeMembers(ChangeMembers request) {
         int supportedVersion = node.setup.settings().version();
         if (request.change().version() > supportedVersion) {
-            request.answer()
+            request.onReply()
                     .accept(new ChangeReply.Refused(
                             false,
                             "The leader, " + node.setup.self() + ", supports only protocol version " + supportedVersion
@@ -147,7 +147,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
         }
         wake();
         if (!request.change().forced() && isAwaitingAbsentPeer()) {
-            request.answer()
+            request.onReply()
                     .accept(
                             new ChangeReply.Refused(
                                     true,
@@ -157,7 +157,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
         return orHalt(() -> {
             Transition decision = evaluate(rules -> rules.onChange(request.change()));
             Set<NodeId> voters = request.change().votersAfter(node.view().configuration());
-            request.answer()
+            request.onReply()
                     .accept(decision.refusal()
                             .<ChangeReply>map(
                                     refusal -> new ChangeReply.Refused(refusal.maySucceedLater(), refusal.reason()))

@@ -45,14 +45,14 @@ abstract sealed class NonLeaderBehavior<S extends RoleState, R extends Rules<S>>
     /** Refused: this node is not the leader. */
     @Override
     final Behavior<RaftInput> onTransferLeadership(TransferLeadership request) {
-        request.answer().accept(TransferReply.NOT_LEADER);
+        request.onReply().accept(TransferReply.NOT_LEADER);
         return this;
     }
 
     /** Refused: only a leader changes the membership. */
     @Override
     final Behavior<RaftInput> onChangeMembers(ChangeMembers request) {
-        request.answer().accept(new ChangeReply.NotLeader());
+        request.onReply().accept(new ChangeReply.NotLeader());
         return this;
     }
 

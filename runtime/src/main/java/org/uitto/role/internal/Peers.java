@@ -86,13 +86,13 @@ final class Peers {
     }
 
     private static boolean hasNoIdentity(PeerEnvelope envelope) {
-        return envelope.allegiance().kind() == SenderInfo.Kind.TOLD
-                && envelope.allegiance().group().isEmpty();
+        return envelope.senderInfo().kind() == SenderInfo.Kind.TOLD
+                && envelope.senderInfo().group().isEmpty();
     }
 
     /** Returns the group that this node, which has no identity yet, follows after {@code envelope}. */
     private Optional<GroupIdentity> follow(PeerEnvelope envelope) {
-        Optional<GroupIdentity> sender = envelope.allegiance().group();
+        Optional<GroupIdentity> sender = envelope.senderInfo().group();
         boolean isFree = followed.isEmpty() || (log.last().index() == 0 && nowNanos() - followedAtNanos >= expiryNanos);
         if (sender.isPresent()
                 && ForeignGroupFilter.isLeaderMessage(envelope.message())
@@ -109,7 +109,7 @@ final class Peers {
      * @return whether it starts a conflict; a node that a recovery has fenced off starts none, because it halts
      */
     boolean addForeign(PeerEnvelope envelope) {
-        Optional<GroupIdentity> other = envelope.allegiance().group();
+        Optional<GroupIdentity> other = envelope.senderInfo().group();
         if (other.isEmpty()
                 || group().isEmpty()
                 || other.equals(group())
@@ -167,7 +167,7 @@ final class Peers {
 
     /** Returns whether {@code envelope} is from {@link #discover}. */
     static boolean isDiscovery(PeerEnvelope envelope) {
-        return ForeignNodes.isNotice(envelope) && envelope.allegiance().kind() == SenderInfo.Kind.SILENT;
+        return ForeignNodes.isNotice(envelope) && envelope.senderInfo().kind() == SenderInfo.Kind.SILENT;
     }
 
     /** Replies to {@link #discover} with the identity of this node's group, if it has one. */

@@ -28,10 +28,10 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      *
      * @param start the sender's incarnation; messages from earlier incarnations are ignored
      * @param contact the address that the sender advertises
-     * @param allegiance the sender's group identity and protocol version, since several groups may have the same name
+     * @param senderInfo the sender's group identity and protocol version, since several groups may have the same name
      */
     record PeerEnvelope(
-            GroupId group, NodeIncarnation start, String contact, PeerMessage message, SenderInfo allegiance)
+            GroupId group, NodeIncarnation start, String contact, PeerMessage message, SenderInfo senderInfo)
             implements RaftInput, DeadLetterSuppression {
         /** Creates an envelope as release 0.1 sends it. */
         public PeerEnvelope(GroupId group, NodeIncarnation start, String contact, PeerMessage message) {
@@ -74,9 +74,9 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * Starts a leadership transfer.
      *
      * @param target the intended leader; empty for the voter that can take over soonest
-     * @param answer receives immediately, on the actor's thread, whether the transfer has started
+     * @param onReply receives immediately, on the actor's thread, whether the transfer has started
      */
-    record TransferLeadership(Optional<NodeId> target, Consumer<TransferReply> answer) implements RaftInput {
+    record TransferLeadership(Optional<NodeId> target, Consumer<TransferReply> onReply) implements RaftInput {
         /** Creates a request whose reply is discarded. */
         public TransferLeadership(Optional<NodeId> target) {
             this(target, reply -> {});
@@ -102,9 +102,9 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     /**
      * Starts a membership change.
      *
-     * @param answer receives immediately, on the actor's thread, whether the change has started
+     * @param onReply receives immediately, on the actor's thread, whether the change has started
      */
-    record ChangeMembers(MembershipChange change, Consumer<ChangeReply> answer) implements RaftInput {}
+    record ChangeMembers(MembershipChange change, Consumer<ChangeReply> onReply) implements RaftInput {}
 
     /** The reply to {@link ChangeMembers}. */
     sealed interface ChangeReply extends NoSerializationVerificationNeeded {

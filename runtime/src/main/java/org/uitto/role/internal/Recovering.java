@@ -203,12 +203,12 @@ final class Recovering extends AbstractBehavior<RaftInput> {
     }
 
     private Behavior<RaftInput> onTransferLeadership(TransferLeadership request) {
-        request.answer().accept(TransferReply.NOT_LEADER);
+        request.onReply().accept(TransferReply.NOT_LEADER);
         return this;
     }
 
     private Behavior<RaftInput> onChangeMembers(ChangeMembers request) {
-        request.answer().accept(new ChangeReply.NotLeader());
+        request.onReply().accept(new ChangeReply.NotLeader());
         return this;
     }
 

@@ -45,7 +45,7 @@ final class RoleContext {
     private final Peers peers;
     private final LogWindow log;
     private final NodeView view;
-    private final Writes writes;
+    private final ReplicaWriter writes;
     private final Outbox outbox;
     private final Snapshots snapshots;
     private final ElectionTimeout electionTimeout;
@@ -76,7 +76,7 @@ final class RoleContext {
                 setup.settings().limits(),
                 setup.clock().getAsLong(),
                 setup.isHistoryCopied());
-        this.writes = new Writes(log, peers.storages(), new WriteDispatcher());
+        this.writes = new ReplicaWriter(log, peers.storages(), new WriteDispatcher());
         this.outbox = new Outbox(peers::send);
         this.snapshots = new Snapshots(setup, this::logger, snapshotStorage, log);
         this.electionTimeout = new ElectionTimeout(
@@ -105,7 +105,7 @@ final class RoleContext {
     }
 
     /** Passes writes on to the log store, the transport and the snapshot storage. */
-    private final class WriteDispatcher implements Writes.Listener {
+    private final class WriteDispatcher implements ReplicaWriter.Listener {
         @Override
         public void persist(long writeNumber, List<LogMutation> mutations) {
             logStore.tell(new LogStore.Write(writeNumber, mutations), Adapter.toClassic(actor.getSelf()));

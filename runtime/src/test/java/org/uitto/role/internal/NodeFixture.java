@@ -129,7 +129,7 @@ final class NodeFixture implements AutoCloseable {
                 new PeerTransport() {
                     @Override
                     public void send(NodeId to, RaftInput.PeerEnvelope envelope) {
-                        lastSenderInfo.put(to, envelope.allegiance());
+                        lastSenderInfo.put(to, envelope.senderInfo());
                         Sent sent = new Sent(to, envelope.start().incarnation(), envelope.message());
                         (sent.isHello() ? hellos : peers).getRef().tell(sent);
                     }

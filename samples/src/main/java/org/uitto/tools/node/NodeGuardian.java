@@ -34,7 +34,7 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.samples.etcd.EmbeddedEtcd;
 import org.uitto.samples.redis.EmbeddedRedis;
-import org.uitto.tools.commandline.AgentTraces;
+import org.uitto.tools.commandline.JavaAgentTracing;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.web.WebAddress;
 
@@ -81,7 +81,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         ActorRef<RoleChanged> changes = context.messageAdapter(RoleChanged.class, Changed::new);
         context.getSystem().eventStream().tell(new EventStream.Subscribe<>(RoleChanged.class, changes));
         this.raft = Raft.get(context.getSystem());
-        AgentTraces.bindIfPresent(context.getSystem());
+        JavaAgentTracing.bindIfPresent(context.getSystem());
         actors.forEach(actor -> actor.start(context.getSystem()));
         if (actors.contains(SampleActor.ETCD)) {
             EmbeddedEtcd.serve(context.getSystem());

@@ -299,7 +299,7 @@ class ClusterPageTest {
 
     @Test
     void aggregatesTrafficIntoABoundedSummary() {
-        Traffic traffic = new Traffic("counter");
+        ProtocolTraffic traffic = new ProtocolTraffic("counter");
         for (int i = 0; i < 100_000; i++) {
             traffic.accept(new Message(
                     new GroupId("counter"),

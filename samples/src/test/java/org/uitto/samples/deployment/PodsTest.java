@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.nemesis.Namespaces;
-import org.uitto.laboratory.nemesis.Unavailable;
+import org.uitto.laboratory.nemesis.UnsupportedFaultException;
 import org.uitto.samples.docs.Block;
 
 /**
@@ -33,7 +33,7 @@ class PodsTest {
     private static Namespaces hosts() {
         try {
             return Namespaces.open(List.of("a", "b", "c", "d"));
-        } catch (Unavailable e) {
+        } catch (UnsupportedFaultException e) {
             return Assumptions.abort(e.getMessage());
         }
     }

@@ -3,14 +3,14 @@ package org.uitto.samples.etcd;
 import java.util.List;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.cluster.SmallMachine;
+import org.uitto.laboratory.cluster.SmallMachineOptions;
 
 /** Three nodes of this service, configured as by the {@code etcd} command. */
 final class UittoCluster implements BesideEtcd.Nodes {
     private final LocalCluster cluster = LocalCluster.create(
             SampleActor.ETCD,
             new LocalCluster.Options(
-                    "include required(classpath(\"etcd-node.conf\"))", SmallMachine.javaOptions("-Xmx2g")));
+                    "include required(classpath(\"etcd-node.conf\"))", SmallMachineOptions.javaOptions("-Xmx2g")));
 
     static UittoCluster start() throws InterruptedException {
         UittoCluster nodes = new UittoCluster();

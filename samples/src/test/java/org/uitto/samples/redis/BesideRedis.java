@@ -17,7 +17,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.cluster.SmallMachine;
+import org.uitto.laboratory.cluster.SmallMachineOptions;
 import org.uitto.tools.server.LoopbackPorts;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -35,8 +35,8 @@ final class BesideRedis implements AutoCloseable {
 
     private static final String STREAM = "jobs";
     private static final Duration TURN = Duration.ofSeconds(2);
-    private static final LocalCluster.Options OPTIONS =
-            new LocalCluster.Options("include required(classpath(\"redis-node.conf\"))", SmallMachine.javaOptions());
+    private static final LocalCluster.Options OPTIONS = new LocalCluster.Options(
+            "include required(classpath(\"redis-node.conf\"))", SmallMachineOptions.javaOptions());
 
     private record Load(List<String> command, int pipeline) {
         @Override

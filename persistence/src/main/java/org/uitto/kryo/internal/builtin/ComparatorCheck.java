@@ -2,7 +2,7 @@ package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.KryoException;
 import java.util.function.Supplier;
-import org.uitto.kryo.internal.Contents;
+import org.uitto.kryo.internal.ContainerView;
 
 /**
  * Rejects collections whose comparator is not serialized, because they would be deserialized in another order, or not
@@ -17,7 +17,7 @@ final class ComparatorCheck {
      * @param empty creates an instance as deserialization does
      */
     static void check(Object collection, Supplier<?> empty) {
-        if (Contents.comparatorOf(collection) != null && Contents.comparatorOf(empty.get()) == null) {
+        if (ContainerView.comparatorOf(collection) != null && ContainerView.comparatorOf(empty.get()) == null) {
             throw new KryoException("A " + collection.getClass().getName()
                     + " with a comparator would be deserialized without it. Use a TreeSet or a TreeMap, or register the class in a"
                     + " KryoRegistrar, with registerCollection or with its own serializer.");

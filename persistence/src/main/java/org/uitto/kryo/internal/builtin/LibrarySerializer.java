@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.uitto.kryo.internal.Contents;
+import org.uitto.kryo.internal.ContainerView;
 import org.uitto.kryo.internal.LibraryType;
 import org.uitto.kryo.internal.io.CountLimit;
 
@@ -34,7 +34,7 @@ public final class LibrarySerializer extends Serializer<Object> {
     @Override
     public void write(Kryo kryo, Output output, Object value) {
         LibraryType type = Objects.requireNonNull(LibraryType.of(value.getClass()));
-        Contents contents = type.contents(value);
+        ContainerView contents = type.contents(value);
         output.writeVarInt(type.tag(), true);
         output.writeBoolean(contents.isMap());
         kryo.writeClassAndObject(output, contents.comparator());

@@ -16,7 +16,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.internal.RoundTripRules;
-import org.uitto.kryo.internal.ValueSites;
+import org.uitto.kryo.internal.UncheckedClassFinder;
 import org.uitto.kryo.internal.ValueSize;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
@@ -66,7 +66,7 @@ public final class RoundTripCheck {
     private final boolean isKryoOnly;
     private final LongSupplier clock;
     private final KryoCodec kryo;
-    private final ValueSites sites;
+    private final UncheckedClassFinder sites;
     private final Set<String> unchecked;
     private final int maxObjects;
     private long creditNanos = MAX_CREDIT_NANOS;
@@ -86,7 +86,8 @@ public final class RoundTripCheck {
         this.isKryoOnly = isKryoOnly;
         this.clock = clock;
         this.kryo = KryoCodec.get(system);
-        this.sites = new ValueSites(kryo::hasCustomSerializer, kryo.limits().maxDepth());
+        this.sites = new UncheckedClassFinder(
+                kryo::hasCustomSerializer, kryo.limits().maxDepth());
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
         this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
     }

@@ -63,7 +63,7 @@ public final class LocalFirstEventPages implements EventPages {
 
     private final PagesSetup setup;
     private final Platform platform;
-    private final ReaderHistory history = new ReaderHistory();
+    private final ReaderHistorySelector history = new ReaderHistorySelector();
     private final AtomicInteger crossCheckCount = new AtomicInteger();
     private volatile Optional<String> preferred = Optional.empty();
 

@@ -77,7 +77,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     /** The streams that have replies waiting to be flushed. */
     private final List<ReplyHandler.Stream> streamsToFlush = new ArrayList<>();
 
-    private final FollowedHistory history = new FollowedHistory();
+    private final ProxyHistorySelector history = new ProxyHistorySelector();
     private final ReadTokens tokens;
 
     private boolean flushScheduled;

@@ -125,7 +125,7 @@ public final class Sessions {
         }
         if (session.replies.contains(entry.number())) {
             throw new IllegalStateException("Command " + entry.number() + " of session " + entry.session()
-                    + " takes effect a second time, which violates exactly once");
+                    + " takes effect a second time, which violates exactly-once semantics");
         }
         session.replies.discardBelow(entry.firstUnanswered());
         session.replies.put(entry.number(), entry.reply().orElse(NO_REPLY));

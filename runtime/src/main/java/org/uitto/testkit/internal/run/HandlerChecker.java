@@ -124,7 +124,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
                     Kind.STATE_CHANGED,
                     "The event handler of " + name + " changes the event " + eventBefore.text() + ": afterwards it is "
                             + ValueFormatter.text(event)
-                            + ". Other replicas apply the event as it was. Copy what is to change."));
+                            + ". Other replicas apply the event as it was. Modify a copy instead."));
         }
         requireSame(new Applied<>(state, event, after), handler.apply(state, event), "immediately");
         if (applied.size() < MAX_REPLAYED_EVENTS) {

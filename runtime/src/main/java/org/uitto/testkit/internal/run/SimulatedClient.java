@@ -210,8 +210,9 @@ public final class SimulatedClient {
         this.<String>send(replyTo -> read(consistency, get, replyTo), (result, failure) -> {
             Long overwrittenAtNanos = result == null ? null : overwritten.get(get.key() + " " + result);
             if (overwrittenAtNanos != null && overwrittenAtNanos < knownAtNanos) {
-                world.fail(new AssertionError(name + " read " + result + " of " + get.key() + " by " + consistency
-                        + ", which it knew at " + overwrittenAtNanos + " ns to be overwritten"));
+                world.fail(new AssertionError(name + " read the stale value " + result + " of " + get.key() + " with "
+                        + consistency + ", although it knew at " + overwrittenAtNanos
+                        + " ns that the value was overwritten"));
             }
             scheduleNext();
         });

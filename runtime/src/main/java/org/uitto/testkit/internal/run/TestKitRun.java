@@ -236,7 +236,7 @@ final class TestKitRun<Command, Event, State> {
             throw new Finding(
                     Kind.NOT_SERIALIZABLE,
                     "The state of " + settings.name() + " can't be serialized, so no snapshots can be taken: " + error
-                            + ". The kit uses uitto.kryo and pekko.actor.serializ... from application.conf; ReplicatedTestKit.config(...) adds to them.");
+                            + ". The kit uses uitto.kryo and Pekko's serializers and serialization bindings from application.conf; ReplicatedTestKit.config(...) adds to them.");
         });
     }
 

@@ -386,8 +386,8 @@ class ReplicaTest {
         RaftInput.ChangeMembers begun = harness.raft.expectMessageClass(RaftInput.ChangeMembers.class, TIMEOUT);
         RaftInput.ChangeMembers refused = harness.raft.expectMessageClass(RaftInput.ChangeMembers.class, TIMEOUT);
 
-        begun.answer().accept(new ChangeReply.Begun(Set.of(new NodeId("a"), new NodeId("b"))));
-        refused.answer().accept(new ChangeReply.Refused(true, "Not now."));
+        begun.onReply().accept(new ChangeReply.Begun(Set.of(new NodeId("a"), new NodeId("b"))));
+        refused.onReply().accept(new ChangeReply.Refused(true, "Not now."));
 
         assertEquals(change, begun.change());
         assertEquals(Result.UNDER_WAY, first.receiveMessage(TIMEOUT).result());

@@ -10,8 +10,8 @@ import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.terminal.BrokenPipeException;
 import org.uitto.tools.terminal.Colours;
+import org.uitto.tools.terminal.LineEscaper;
 import org.uitto.tools.terminal.LinePrinter;
-import org.uitto.tools.terminal.OneLine;
 import org.uitto.tools.terminal.StandardOutput;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -80,7 +80,7 @@ public abstract class RootCommand {
         CommandLine command = refusal.getCommandLine();
         PrintWriter err = command.getErr();
         Help.ColorScheme colours = colours(Colours.inErrors());
-        err.print(colours.errorText(OneLine.of(String.valueOf(refusal.getMessage()))));
+        err.print(colours.errorText(LineEscaper.of(String.valueOf(refusal.getMessage()))));
         err.println();
         if (!UnmatchedArgumentException.printSuggestions(refusal, err)) {
             command.usage(err, colours);

@@ -3,7 +3,7 @@ package org.uitto.tools.terminal;
 import java.io.PrintWriter;
 
 /**
- * The writer that commands print to. {@code println} escapes its argument with {@link OneLine}, so that user text
+ * The writer that commands print to. {@code println} escapes its argument with {@link LineEscaper}, so that user text
  * cannot span lines. {@code print} writes its argument unchanged.
  */
 public final class LinePrinter extends PrintWriter {
@@ -18,7 +18,7 @@ public final class LinePrinter extends PrintWriter {
 
     /** Prints a user's value. It is escaped only on a terminal, so that files and pipes get it unchanged. */
     public static void value(PrintWriter out, String text) {
-        out.print(Terminal.isOutput() ? OneLine.of(text) : text);
+        out.print(Terminal.isOutput() ? LineEscaper.of(text) : text);
         out.println();
     }
 
@@ -46,7 +46,7 @@ public final class LinePrinter extends PrintWriter {
 
     @Override
     public void println(String line) {
-        super.println(OneLine.of(String.valueOf(line)));
+        super.println(LineEscaper.of(String.valueOf(line)));
     }
 
     @Override

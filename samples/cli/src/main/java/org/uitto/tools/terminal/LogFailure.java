@@ -18,7 +18,7 @@ public final class LogFailure extends ThrowableProxyConverter {
 
     private record EscapedThrowable(IThrowableProxy failure) implements IThrowableProxy {
         private static @Nullable String line(@Nullable String message) {
-            return message == null ? null : OneLine.of(message);
+            return message == null ? null : LineEscaper.of(message);
         }
 
         @Override

@@ -10,6 +10,6 @@ public final class LogMessage extends ClassicConverter {
 
     @Override
     public String convert(ILoggingEvent event) {
-        return OneLine.of(String.valueOf(event.getFormattedMessage()));
+        return LineEscaper.of(String.valueOf(event.getFormattedMessage()));
     }
 }

@@ -30,7 +30,7 @@ public record ScreenLine(String text, Style style) {
 
     /** Returns the line with its escape sequences, truncated to {@code columns}. */
     String render(int columns, boolean coloured) {
-        String line = OneLine.of(text);
+        String line = LineEscaper.of(text);
         String cut = line.length() > columns ? line.substring(0, columns) : line;
         return coloured && style != Style.PLAIN ? style.escapeSequence + cut + "\u001b[0m" : cut;
     }

@@ -20,7 +20,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.tools.commandline.SettingsRefused;
-import org.uitto.tools.server.ReplicaWatch;
+import org.uitto.tools.server.ReplicaHaltDetector;
 import org.uitto.tools.server.ServingNode;
 
 /** Serves etcd's API on one node. Stops with its actor system. */
@@ -35,7 +35,7 @@ final class EtcdServer {
      *
      * @throws SettingsRefused if the address cannot be bound
      */
-    static ReplicaWatch start(ActorSystem<?> system, InetSocketAddress address, EtcdSettings settings) {
+    static ReplicaHaltDetector start(ActorSystem<?> system, InetSocketAddress address, EtcdSettings settings) {
         Executor executor = newExecutor();
         EtcdMembers members = EtcdMembers.of(system.settings().config(), settings, address);
         EtcdNode node = new EtcdNode(system, executor, members, settings.limits());
@@ -72,7 +72,7 @@ final class EtcdServer {
         }
         try {
             stopOnShutdown(system, builder.build().start(), negotiator);
-            return new ReplicaWatch(system, node::queryStatus, node.caughtUp());
+            return new ReplicaHaltDetector(system, node::queryStatus, node.caughtUp());
         } catch (IOException e) {
             throw ServingNode.cannotListen("an etcd", address, e);
         }

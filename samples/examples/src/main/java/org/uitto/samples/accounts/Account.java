@@ -152,7 +152,8 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
         if (transfer.number() < next) {
             return Effect().reply(receive.replyTo(), StatusReply.success(state.balance())); // A duplicate.
         } else if (transfer.number() > next) {
-            return Effect().reply(receive.replyTo(), StatusReply.error("Number " + next + " is to come before"));
+            return Effect()
+                    .reply(receive.replyTo(), StatusReply.error("Transfer number " + next + " must be received first"));
         }
         return Effect()
                 .persist(new Received(transfer))

@@ -91,20 +91,20 @@ public final class Chat {
                         ChatSocket.Ack.INSTANCE,
                         ChatSocket.Closed.INSTANCE,
                         failure -> ChatSocket.Closed.INSTANCE));
-        Source<Message, NotUsed> toBrowser = ActorSource.<Outgoing, ChatSocket.Input>actorRefWithBackpressure(
+        Source<Message, NotUsed> toBrowser = ActorSource.<OutboundElement, ChatSocket.Input>actorRefWithBackpressure(
                         socket,
                         ChatSocket.Pulled.INSTANCE,
-                        outgoing -> outgoing instanceof Outgoing.End
+                        outgoing -> outgoing instanceof OutboundElement.End
                                 ? Optional.of(CompletionStrategy.draining())
                                 : Optional.empty(),
-                        outgoing -> outgoing instanceof Outgoing.Abort abandon
+                        outgoing -> outgoing instanceof OutboundElement.Abort abandon
                                 ? Optional.of(new IllegalStateException(abandon.reason()))
                                 : Optional.empty())
                 .mapMaterializedValue(browser -> {
                     socket.tell(new ChatSocket.Connected(browser));
                     return NotUsed.getInstance();
                 })
-                .map(outgoing -> (Message) TextMessage.create(((Outgoing.Text) outgoing).json()));
+                .map(outgoing -> (Message) TextMessage.create(((OutboundElement.Text) outgoing).json()));
         return Flow.fromSinkAndSourceCoupled(fromBrowser, toBrowser);
     }
 

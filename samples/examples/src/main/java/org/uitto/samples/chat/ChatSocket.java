@@ -30,7 +30,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
     /** The connection is established; {@code browser} accepts one message now, and one more for each {@link Pulled}. */
-    record Connected(ActorRef<Outgoing> browser) implements Input {}
+    record Connected(ActorRef<OutboundElement> browser) implements Input {}
 
     /** The inbound stream has started. */
     record Opened(ActorRef<Ack> ready) implements Input {}
@@ -118,7 +118,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     private final TokenBucket refusals = new TokenBucket(REFUSAL_BURST, REFUSALS_PER_SECOND, System.nanoTime());
     private final BrowserView view = new BrowserView();
     private final ArrayDeque<ActorRef<Ack>> pendingAcks = new ArrayDeque<>();
-    private Optional<ActorRef<Outgoing>> browser = Optional.empty();
+    private Optional<ActorRef<OutboundElement>> browser = Optional.empty();
     private boolean hasDemand;
     private boolean isClosing;
     private long sinceNanos = System.nanoTime();
@@ -184,9 +184,9 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         if (hasDemand && browser.isPresent()) {
             Optional<ObjectNode> next = view.next();
             if (next.isPresent()) {
-                send(browser.get(), new Outgoing.Text(next.get().toString()));
+                send(browser.get(), new OutboundElement.Text(next.get().toString()));
             } else if (isClosing) {
-                browser.get().tell(new Outgoing.End());
+                browser.get().tell(new OutboundElement.End());
             }
         }
         if (view.replies() < MAX_REPLIES && !isClosing) {
@@ -196,7 +196,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         return this;
     }
 
-    private void send(ActorRef<Outgoing> to, Outgoing what) {
+    private void send(ActorRef<OutboundElement> to, OutboundElement what) {
         hasDemand = false;
         sinceNanos = System.nanoTime();
         to.tell(what);
@@ -208,7 +208,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
             return System.nanoTime() - sinceNanos > CONNECT_TIMEOUT.toNanos() ? Behaviors.stopped() : this;
         } else if (!hasDemand && isLate) {
             browser.get()
-                    .tell(new Outgoing.Abort("the browser has not read anything for "
+                    .tell(new OutboundElement.Abort("the browser has not read anything for "
                             + TimeUnit.NANOSECONDS.toSeconds(STALLED_AFTER_NANOS) + " s"));
             return Behaviors.stopped();
         }
@@ -322,7 +322,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         }
         lastSequenceRequested = true;
         String room = ahead.get().id();
-        Asks.toSelf(
+        DirectAsk.toSelf(
                 getContext(),
                 Room.EndsAt.class,
                 ahead.get().actor(),
@@ -368,7 +368,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         postsInFlight++;
         view.setSession(posting.room(), posting.session());
         long since = request.path("since").asLong();
-        Asks.toSelf(
+        DirectAsk.toSelf(
                 getContext(),
                 Room.Outcome.class,
                 room.get().actor(),
@@ -418,7 +418,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
             view.addReply(BrowserView.message("not-opened").put("reason", problem.get()));
             return flush();
         }
-        Asks.toSelf(
+        DirectAsk.toSelf(
                 getContext(),
                 Directory.Opening.class,
                 directory,

@@ -151,7 +151,7 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
     static Optional<String> problem(String session, long number, String text) {
         if (!SESSION.matcher(session).matches() || number < 1) {
             return Optional.of(
-                    "A session is 16 to 64 letters, digits, dashes or underscores, and the first number in it is 1.");
+                    "A session id must have 16 to 64 letters, digits, dashes or underscores, and message numbers start at 1.");
         }
         return ChatText.problem("message", text, MAX_TEXT_LENGTH);
     }

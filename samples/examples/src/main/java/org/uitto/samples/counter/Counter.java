@@ -73,7 +73,7 @@ public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.A
     private Effect<Added, Value> add(Value state, Add add) {
         if (!state.canTake(add.amount())) {
             throw new IllegalArgumentException(
-                    state.value() + " and " + add.amount() + " is more than a long can hold");
+                    "Adding " + add.amount() + " to " + state.value() + " would overflow a long");
         }
         return Effect().persist(new Added(add.amount())).thenReply(add.replyTo(), after -> after);
     }

@@ -61,7 +61,7 @@ class AccountsTest {
         assertEquals(once, twice);
         assertEquals(35, both.balance());
         assertEquals(
-                StatusReply.error("Number 1 is to come before").toString(),
+                StatusReply.error("Transfer number 1 must be received first").toString(),
                 tooEarly.reply().toString());
     }
 

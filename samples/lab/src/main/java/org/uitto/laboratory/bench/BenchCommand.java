@@ -280,7 +280,7 @@ public final class BenchCommand implements Callable<Integer> {
         } else if (measureTime().toSeconds() < 1 || warmupTime().isNegative()) {
             throw invalid("--seconds must be 1 or more, and --warmup 0 or more.");
         } else if (beside != null && report == null) {
-            throw invalid("--beside is for a --report.");
+            throw invalid("--beside requires --report.");
         }
         if (beside != null && !Files.isReadable(beside)) {
             throw invalid("--beside: " + beside + " can't be read.");

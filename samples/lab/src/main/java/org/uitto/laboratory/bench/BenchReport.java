@@ -94,8 +94,8 @@ final class BenchReport {
                 .append("td,th{border:1px solid #bbb;padding:.2em"
                         + " .6em;text-align:right}td:first-child{text-align:left}")
                 .append("</style></head><body>\n<h1>Throughput and latency</h1>\n")
-                .append("<p>Closed loop: as many commands are in flight as each point says. Both axes are"
-                        + " logarithmic.</p>\n");
+                .append(
+                        "<p>Closed loop: each point is labeled with its number of commands in flight. Both axes are logarithmic.</p>\n");
         page.append(chart("Median latency, ms", Point::p50Micros));
         page.append(chart("99th percentile of latency, ms", Point::p99Micros));
         page.append(table()).append("</body></html>\n");

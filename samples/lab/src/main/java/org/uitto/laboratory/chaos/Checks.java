@@ -135,9 +135,9 @@ final class Checks {
         long acknowledged = acknowledgedAt.length;
         long unknown = calledAt.length - acknowledged;
         if (end.isEmpty()) {
-            violations.add("it could not be read in the end");
+            violations.add("the final value could not be read");
         } else if (end.getAsLong() < acknowledged || end.getAsLong() > calledAt.length) {
-            violations.add(end.getAsLong() + " in the end");
+            violations.add("the final value is " + end.getAsLong());
         }
         String figures = acknowledged + " acknowledged, " + unknown + " unknown, counter at "
                 + (end.isPresent() ? end.getAsLong() : "?");
@@ -194,7 +194,7 @@ final class Checks {
             if (expected != last + 1) {
                 violations.add("watch " + i + " has ended with revision " + (expected - 1) + " of " + last);
             } else if (!seen.equals(watches.get(0))) {
-                violations.add("watch " + i + " has seen other changes than watch 0");
+                violations.add("watch " + i + " received different changes than watch 0");
             }
         }
         return new Check(

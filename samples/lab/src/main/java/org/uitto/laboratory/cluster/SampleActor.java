@@ -106,6 +106,6 @@ public enum SampleActor {
 
     /** Starts this node's replica with {@code settings}. Not supported for entities, which need the actor system. */
     public void start(Raft raft, Config settings) {
-        throw new UnsupportedOperationException(id + " is started with its actor system");
+        throw new UnsupportedOperationException(id + " needs an actor system to start: use start(ActorSystem)");
     }
 }

@@ -45,7 +45,7 @@ final class Demo {
 
     private final Plan plan;
     private final Screen screen;
-    private final Tally tally = new Tally();
+    private final OutcomeRecorder tally = new OutcomeRecorder();
     private long startNanos = System.nanoTime();
 
     // The state that each poll updates.
@@ -212,7 +212,7 @@ final class Demo {
         long now = System.nanoTime();
         long sinceNanos = now - shownAtNanos;
         if (sinceNanos >= (screen.isLive() ? SHOW_LIVE_NANOS : SHOW_PLAIN_NANOS)) {
-            Tally.Counts counts = tally.counts();
+            OutcomeRecorder.Counts counts = tally.counts();
             long perSecond = (counts.acknowledged() - shownAcknowledged) * TimeUnit.SECONDS.toNanos(1) / sinceNanos;
             screen.show(seconds(), replicas, counts, perSecond);
             shownAtNanos = now;

@@ -70,7 +70,7 @@ final class Screen {
     }
 
     /** Shows the current status. */
-    void show(double seconds, Replicas replicas, Tally.Counts counts, long perSecond) {
+    void show(double seconds, Replicas replicas, OutcomeRecorder.Counts counts, long perSecond) {
         String client =
                 "acknowledged " + counts.acknowledged() + ", unknown " + counts.unknown() + ", " + perSecond + "/s";
         if (!live) {

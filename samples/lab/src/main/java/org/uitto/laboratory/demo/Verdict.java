@@ -11,15 +11,15 @@ import java.util.List;
  * @param violations the violated properties; empty on success
  * @param counter the final value
  */
-record Verdict(List<String> violations, Tally.Counts counts, long counter, List<Duration> failovers) {
+record Verdict(List<String> violations, OutcomeRecorder.Counts counts, long counter, List<Duration> failovers) {
     Verdict {
         violations = List.copyOf(violations);
         failovers = List.copyOf(failovers);
     }
 
     /** Checks the counter against the outcomes in {@code tally}. */
-    static Verdict of(Tally tally, long counter, boolean replicasAgree) {
-        Tally.Counts counts = tally.counts();
+    static Verdict of(OutcomeRecorder tally, long counter, boolean replicasAgree) {
+        OutcomeRecorder.Counts counts = tally.counts();
         List<String> violations = new ArrayList<>(tally.contradiction().stream().toList());
         if (counter < counts.acknowledged()) {
             violations.add("acknowledged additions are missing");
@@ -33,7 +33,7 @@ record Verdict(List<String> violations, Tally.Counts counts, long counter, List<
     }
 
     /** Checks that the counter was incremented exactly {@code total} times, without any failure. */
-    static Verdict exactly(long total, Tally tally, long counter, boolean replicasAgree) {
+    static Verdict exactly(long total, OutcomeRecorder tally, long counter, boolean replicasAgree) {
         Verdict verdict = of(tally, counter, replicasAgree);
         List<String> violations = new ArrayList<>(verdict.violations());
         if (counter != total || verdict.counts().acknowledged() != total) {

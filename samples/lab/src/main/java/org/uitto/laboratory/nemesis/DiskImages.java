@@ -51,9 +51,9 @@ final class DiskImages implements AutoCloseable {
     /**
      * Mounts a file system for {@code node} at {@code mountPoint}.
      *
-     * @throws Unavailable if this process lacks the permission
+     * @throws UnsupportedFaultException if this process lacks the permission
      */
-    synchronized void mount(String node, Path mountPoint) throws Unavailable {
+    synchronized void mount(String node, Path mountPoint) throws UnsupportedFaultException {
         Path image = imageOf(node);
         try {
             Files.createDirectories(mountPoint);
@@ -65,9 +65,9 @@ final class DiskImages implements AutoCloseable {
             mountPoints.put(node, mountPoint);
             images.put(node, image);
         } catch (IOException e) {
-            throw new Unavailable("cannot create disk images in " + folder + ": " + e.getMessage());
-        } catch (Unavailable e) {
-            throw new Unavailable(
+            throw new UnsupportedFaultException("cannot create disk images in " + folder + ": " + e.getMessage());
+        } catch (UnsupportedFaultException e) {
+            throw new UnsupportedFaultException(
                     "cannot mount disk images (needs root, loop devices and package e2fsprogs): " + e.getMessage());
         }
     }

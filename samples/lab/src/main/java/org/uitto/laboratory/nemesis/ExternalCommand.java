@@ -16,9 +16,9 @@ final class ExternalCommand {
     /**
      * Runs {@code command}.
      *
-     * @throws Unavailable with the program's output, if it is missing or fails
+     * @throws UnsupportedFaultException with the program's output, if it is missing or fails
      */
-    static void run(List<String> command) throws Unavailable {
+    static void run(List<String> command) throws UnsupportedFaultException {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -26,14 +26,14 @@ final class ExternalCommand {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             int exitCode = process.waitFor();
             if (exitCode != 0) {
-                throw new Unavailable("\"" + String.join(" ", command) + "\" failed"
+                throw new UnsupportedFaultException("\"" + String.join(" ", command) + "\" failed"
                         + (output.isEmpty() ? " with exit code " + exitCode : ": " + output.replace('\n', ' ')));
             }
         } catch (IOException e) {
-            throw new Unavailable("\"" + command.get(0) + "\" can't be run: is it installed?");
+            throw new UnsupportedFaultException("\"" + command.get(0) + "\" can't be run: is it installed?");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Unavailable("interrupted while \"" + command.get(0) + "\" ran");
+            throw new UnsupportedFaultException("interrupted while \"" + command.get(0) + "\" ran");
         }
     }
 
@@ -45,7 +45,7 @@ final class ExternalCommand {
     static void mustRun(String... command) {
         try {
             run(List.of(command));
-        } catch (Unavailable e) {
+        } catch (UnsupportedFaultException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
     }
@@ -54,7 +54,7 @@ final class ExternalCommand {
     static void tryToRun(String... command) {
         try {
             run(List.of(command));
-        } catch (Unavailable e) {
+        } catch (UnsupportedFaultException e) {
             // There was nothing to clean up.
         }
     }
@@ -66,20 +66,20 @@ final class ExternalCommand {
      * @param options compiler options, placed after the source
      * @return the binary, in {@code folder}
      */
-    static Path compile(String source, Path folder, String... options) throws Unavailable {
+    static Path compile(String source, Path folder, String... options) throws UnsupportedFaultException {
         Path binary = folder.resolve(source.replace(".c", ".bin"));
         Path copy = folder.resolve(source);
         try (InputStream text = ExternalCommand.class.getResourceAsStream(source)) {
             Files.copy(Objects.requireNonNull(text, source + " is missing in the jar"), copy);
         } catch (IOException e) {
-            throw new Unavailable("cannot write to the directory " + folder + ": " + e.getMessage());
+            throw new UnsupportedFaultException("cannot write to the directory " + folder + ": " + e.getMessage());
         }
         try {
             List<String> command = new ArrayList<>(List.of("cc", "-O2", "-o", binary.toString(), copy.toString()));
             command.addAll(List.of(options));
             run(command);
-        } catch (Unavailable e) {
-            throw new Unavailable("no working C compiler (package gcc): " + e.getMessage());
+        } catch (UnsupportedFaultException e) {
+            throw new UnsupportedFaultException("no working C compiler (package gcc): " + e.getMessage());
         }
         return binary;
     }

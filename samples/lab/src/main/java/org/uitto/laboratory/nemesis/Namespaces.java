@@ -44,23 +44,23 @@ public final class Namespaces implements AutoCloseable {
     /**
      * Creates a host for each of {@code nodes}.
      *
-     * @throws Unavailable if this process lacks the permission, or a program is missing
+     * @throws UnsupportedFaultException if this process lacks the permission, or a program is missing
      */
-    public static Namespaces open(List<String> nodes) throws Unavailable {
+    public static Namespaces open(List<String> nodes) throws UnsupportedFaultException {
         removeOrphans();
         Namespaces namespaces = new Namespaces(nodes, freeSubnet());
         try {
             namespaces.create();
             return namespaces;
-        } catch (Unavailable e) {
+        } catch (UnsupportedFaultException e) {
             namespaces.close();
-            throw new Unavailable(
+            throw new UnsupportedFaultException(
                     "cannot create network namespaces with packet filters (needs root and packages iproute2 and iptables): "
                             + e.getMessage());
         }
     }
 
-    private void create() throws Unavailable {
+    private void create() throws UnsupportedFaultException {
         String bridge = bridge(owner);
         ExternalCommand.run(List.of("ip", "link", "add", bridge, "type", "bridge"));
         ExternalCommand.run(List.of("ip", "link", "set", bridge, "up"));
@@ -83,17 +83,17 @@ public final class Namespaces implements AutoCloseable {
      * Prepares the program that delays packets.
      *
      * @param folder the directory for the program
-     * @throws Unavailable if it cannot be compiled, or the kernel has no packet queues
+     * @throws UnsupportedFaultException if it cannot be compiled, or the kernel has no packet queues
      */
-    void prepareQueues(Path folder) throws Unavailable {
+    void prepareQueues(Path folder) throws UnsupportedFaultException {
         Path program = ExternalCommand.compile("packet-queue.c", folder);
         queueProgram = Optional.of(program);
         try {
             startQueue(nodes.get(0), new LinkQuality(0, 0, 0));
             ExternalCommand.run(within(nodes.get(0), queueRule("-A")));
             ExternalCommand.run(within(nodes.get(0), queueRule("-D")));
-        } catch (Unavailable | IllegalStateException e) {
-            throw new Unavailable(
+        } catch (UnsupportedFaultException | IllegalStateException e) {
+            throw new UnsupportedFaultException(
                     "cannot queue packets to user space (needs kernel module xt_NFQUEUE): " + e.getMessage());
         } finally {
             stopQueues();
@@ -223,7 +223,7 @@ public final class Namespaces implements AutoCloseable {
     }
 
     /** Returns the prefix, with its trailing dot, of a /24 subnet that no interface uses. */
-    private static String freeSubnet() throws Unavailable {
+    private static String freeSubnet() throws UnsupportedFaultException {
         try {
             List<String> taken = NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
@@ -233,9 +233,10 @@ public final class Namespaces implements AutoCloseable {
                     .mapToObj(third -> "10.77." + third + ".")
                     .filter(subnet -> taken.stream().noneMatch(address -> address.startsWith(subnet)))
                     .findFirst()
-                    .orElseThrow(() -> new Unavailable("all networks 10.77.x.0/24 are taken on this machine"));
+                    .orElseThrow(
+                            () -> new UnsupportedFaultException("all networks 10.77.x.0/24 are taken on this machine"));
         } catch (SocketException e) {
-            throw new Unavailable("the interfaces of this machine can't be listed: " + e.getMessage());
+            throw new UnsupportedFaultException("the interfaces of this machine can't be listed: " + e.getMessage());
         }
     }
 

@@ -34,7 +34,7 @@ public enum Nemesis {
     /** An fsync fails. */
     FAILING_FSYNC("fsync fails with EIO", Need.SYNC_LIBRARY),
     /** An fsync is slow. */
-    SLOW_FSYNC("fsync takes up to seconds", Need.SYNC_LIBRARY);
+    SLOW_FSYNC("fsync is delayed by up to several seconds", Need.SYNC_LIBRARY);
 
     /** A capability of the machine that a fault requires. */
     public enum Need {

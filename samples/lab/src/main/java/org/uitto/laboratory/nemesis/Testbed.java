@@ -270,7 +270,7 @@ public final class Testbed implements AutoCloseable {
         private Optional<Path> folder = Optional.empty();
         private Optional<Namespaces> namespaces = Optional.empty();
         private Optional<DiskImages> disks = Optional.empty();
-        private Optional<SyncLibrary> syncs = Optional.empty();
+        private Optional<FsyncInterceptor> syncs = Optional.empty();
 
         FaultEnvironment(List<String> nodes) {
             this.nodes = List.copyOf(nodes);
@@ -286,7 +286,7 @@ public final class Testbed implements AutoCloseable {
                 attempt(Need.PACKET_QUEUE, () -> namespaces().prepareQueues(folder()));
             }
             if (need(nemeses, Need.SYNC_LIBRARY)) {
-                attempt(Need.SYNC_LIBRARY, () -> syncs = Optional.of(SyncLibrary.compile(folder())));
+                attempt(Need.SYNC_LIBRARY, () -> syncs = Optional.of(FsyncInterceptor.compile(folder())));
             }
         }
 
@@ -310,13 +310,13 @@ public final class Testbed implements AutoCloseable {
         private void attempt(Need need, Attempt attempt) {
             try {
                 attempt.run();
-            } catch (Unavailable e) {
+            } catch (UnsupportedFaultException e) {
                 missing.put(need, String.valueOf(e.getMessage()));
             }
         }
 
         private interface Attempt {
-            void run() throws Unavailable;
+            void run() throws UnsupportedFaultException;
         }
 
         Path folder() {
@@ -331,7 +331,7 @@ public final class Testbed implements AutoCloseable {
             return disks.orElseThrow();
         }
 
-        SyncLibrary syncs() {
+        FsyncInterceptor syncs() {
             return syncs.orElseThrow();
         }
 

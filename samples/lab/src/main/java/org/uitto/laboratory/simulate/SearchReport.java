@@ -55,7 +55,7 @@ final class SearchReport {
             Coverage coverage = result.coverage();
             text.append(String.format(
                     Locale.ROOT,
-                    "%nReached of the %s: %d of %d%n",
+                    "%nCoverage of %s: %d of %d%n",
                     NAMES.get(kind),
                     coverage.reached(kind).size(),
                     coverage.size(kind)));

@@ -22,19 +22,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class FaultToolsTest {
     private interface Preparation {
-        void make() throws Unavailable;
+        void make() throws UnsupportedFaultException;
     }
 
     private static void assume(Preparation preparation) {
         try {
             preparation.make();
-        } catch (Unavailable e) {
+        } catch (UnsupportedFaultException e) {
             Assumptions.abort(e.getMessage());
         }
     }
 
     @Test
-    void aPowerLossDiscardsUnsyncedData(@TempDir Path folder) throws IOException, Unavailable {
+    void aPowerLossDiscardsUnsyncedData(@TempDir Path folder) throws IOException, UnsupportedFaultException {
         Path mountPoint = folder.resolve("data");
         try (DiskImages disks = new DiskImages(folder)) {
             assume(() -> disks.mount("a", mountPoint));
@@ -88,9 +88,9 @@ class FaultToolsTest {
 
     @Test
     void failsDelaysAndRestoresFsync(@TempDir Path folder) throws IOException, InterruptedException {
-        List<SyncLibrary> compiled = new ArrayList<>();
-        assume(() -> compiled.add(SyncLibrary.compile(folder)));
-        SyncLibrary syncs = compiled.get(0);
+        List<FsyncInterceptor> compiled = new ArrayList<>();
+        assume(() -> compiled.add(FsyncInterceptor.compile(folder)));
+        FsyncInterceptor syncs = compiled.get(0);
 
         assertEquals(0, sync(syncs, folder));
         syncs.fail("a");
@@ -104,7 +104,7 @@ class FaultToolsTest {
     }
 
     /** Syncs a file in a process of its own, and returns its exit code. */
-    private static int sync(SyncLibrary syncs, Path folder) throws IOException, InterruptedException {
+    private static int sync(FsyncInterceptor syncs, Path folder) throws IOException, InterruptedException {
         Path file = Files.writeString(folder.resolve("file"), "x");
         ProcessBuilder process = new ProcessBuilder("sync", file.toString())
                 .redirectErrorStream(true)
@@ -114,7 +114,8 @@ class FaultToolsTest {
     }
 
     @Test
-    void createsPartitionsAndRemovesNetworkNamespaces(@TempDir Path folder) throws IOException, Unavailable {
+    void createsPartitionsAndRemovesNetworkNamespaces(@TempDir Path folder)
+            throws IOException, UnsupportedFaultException {
         List<Namespaces> opened = new ArrayList<>();
         assume(() -> opened.add(Namespaces.open(List.of("a", "b"))));
         try (Namespaces hosts = opened.get(0)) {

@@ -22,7 +22,7 @@ final class BrowserSession {
     private final NodeHistory record;
     private final String group;
     private final String connections;
-    private final Traffic traffic;
+    private final ProtocolTraffic traffic;
     private final Runnable removeTap;
     private boolean started;
     private long sentAtNanos;
@@ -41,7 +41,7 @@ final class BrowserSession {
         this.record = record;
         this.connections = raft.operations().connections().toString();
         this.group = group;
-        this.traffic = new Traffic(group);
+        this.traffic = new ProtocolTraffic(group);
         this.removeTap = raft.operations().tap(traffic);
     }
 

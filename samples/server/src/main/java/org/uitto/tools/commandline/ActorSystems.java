@@ -85,7 +85,7 @@ public final class ActorSystems {
         ActorSystem<Void> system = start(settings, Behaviors.empty());
         try {
             Raft.get(system);
-            AgentTraces.bindIfPresent(system);
+            JavaAgentTracing.bindIfPresent(system);
             return system;
         } catch (ConfigurationException | ConfigException e) {
             stop(system);

@@ -28,9 +28,9 @@ import org.uitto.tools.web.WebSettings;
 public final class ServingNode implements AutoCloseable {
     private final ActorSystem<Void> system;
     private final URI uri;
-    private final ReplicaWatch replica;
+    private final ReplicaHaltDetector replica;
 
-    private ServingNode(ActorSystem<Void> system, URI uri, ReplicaWatch replica) {
+    private ServingNode(ActorSystem<Void> system, URI uri, ReplicaHaltDetector replica) {
         this.system = system;
         this.uri = uri;
         this.replica = replica;
@@ -84,11 +84,11 @@ public final class ServingNode implements AutoCloseable {
             Config settings,
             String scheme,
             InetSocketAddress address,
-            Function<ActorSystem<Void>, ReplicaWatch> serve) {
+            Function<ActorSystem<Void>, ReplicaHaltDetector> serve) {
         checkIsFree(name, address); // Before anything touches the data.
         ActorSystem<Void> system = ActorSystems.start(settings, Behaviors.empty());
         try {
-            ReplicaWatch replica = serve.apply(system);
+            ReplicaHaltDetector replica = serve.apply(system);
             serveMonitoring(system);
             replica.ready().get();
             // Clients then fail over to another node, and the process supervisor notices.

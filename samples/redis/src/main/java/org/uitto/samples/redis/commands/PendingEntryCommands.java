@@ -10,10 +10,10 @@ import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.ConsumerGroup;
 import org.uitto.samples.redis.types.ConsumerGroup.Delivery;
+import org.uitto.samples.redis.types.OrderStatisticTree;
 import org.uitto.samples.redis.types.Stream;
 import org.uitto.samples.redis.types.StreamId;
 import org.uitto.samples.redis.types.StreamNode.Entry;
-import org.uitto.samples.redis.types.Tree;
 
 /**
  * The commands on a consumer group's pending entries: {@code XACK}, {@code XPENDING}, {@code XCLAIM} and
@@ -75,7 +75,8 @@ final class PendingEntryCommands {
         } else if (isSummary) {
             return summary(group);
         }
-        Tree<StreamId, ?> ids = at + 3 < call.count() ? group.pendingOf(call.arg(at + 3)) : group.pending();
+        OrderStatisticTree<StreamId, ?> ids =
+                at + 3 < call.count() ? group.pendingOf(call.arg(at + 3)) : group.pending();
         List<Reply> rows = new ArrayList<>();
         for (var rest = ids.from(ids.rank(start)); rest.hasNext() && rows.size() < max; ) {
             StreamId id = rest.next().getKey();
@@ -250,7 +251,7 @@ final class PendingEntryCommands {
             }
         }
         Claim claim = new Claim(call, minIdle, onlyIds);
-        Tree<StreamId, Delivery> pending = claim.group.pending();
+        OrderStatisticTree<StreamId, Delivery> pending = claim.group.pending();
         var rest = pending.from(pending.rank(start));
         for (long tries = max * TRIES_PER_CLAIM;
                 tries > 0 && claim.claimed.size() + claim.deleted.size() < max && rest.hasNext();

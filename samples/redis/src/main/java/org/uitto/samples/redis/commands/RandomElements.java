@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
-import org.uitto.samples.redis.types.Tree;
+import org.uitto.samples.redis.types.OrderStatisticTree;
 
 /** Selects elements uniformly at random. */
 final class RandomElements {
@@ -25,7 +25,7 @@ final class RandomElements {
      *
      * @param option the option that also requests the values; empty if there is none
      */
-    static <V> Reply reply(Call call, Tree<Bytes, V> tree, String option, Function<V, Reply> toReply) {
+    static <V> Reply reply(Call call, OrderStatisticTree<Bytes, V> tree, String option, Function<V, Reply> toReply) {
         if (call.count() == 2) {
             return tree.isEmpty()
                     ? Reply.NULL
@@ -48,12 +48,12 @@ final class RandomElements {
         return isWithValues ? new Reply.Pairs(found, false) : Reply.array(found);
     }
 
-    private static <V> Map.Entry<Bytes, V> one(Tree<Bytes, V> tree, Random random) {
+    private static <V> Map.Entry<Bytes, V> one(OrderStatisticTree<Bytes, V> tree, Random random) {
         return tree.at(random.nextInt(tree.size()));
     }
 
     /** @param count the number of distinct elements; if negative, the number of elements with repetition */
-    static <V> List<Map.Entry<Bytes, V>> of(Tree<Bytes, V> tree, long count, Random random) {
+    static <V> List<Map.Entry<Bytes, V>> of(OrderStatisticTree<Bytes, V> tree, long count, Random random) {
         List<Map.Entry<Bytes, V>> found = new ArrayList<>();
         if (count < 0) {
             for (long left = tree.isEmpty() ? 0 : -count; left > 0; left--) {

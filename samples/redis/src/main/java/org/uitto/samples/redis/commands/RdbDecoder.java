@@ -7,6 +7,7 @@ import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.types.ConsumerGroup;
 import org.uitto.samples.redis.types.ConsumerGroup.Delivery;
 import org.uitto.samples.redis.types.Hash;
+import org.uitto.samples.redis.types.OrderStatisticTree;
 import org.uitto.samples.redis.types.RedisList;
 import org.uitto.samples.redis.types.RedisSet;
 import org.uitto.samples.redis.types.RedisSortedSet;
@@ -16,7 +17,6 @@ import org.uitto.samples.redis.types.Stream;
 import org.uitto.samples.redis.types.StreamId;
 import org.uitto.samples.redis.types.StreamNode;
 import org.uitto.samples.redis.types.StreamProgress;
-import org.uitto.samples.redis.types.Tree;
 import org.uitto.samples.redis.types.Value;
 
 /** Decodes values from Redis' RDB dump format. */
@@ -157,7 +157,7 @@ final class RdbDecoder {
 
     /** @param hasActivity whether the dump includes each consumer's active time, as from Redis 7.2 */
     private static ConsumerGroup group(DumpReader dump, ConsumerGroup empty, boolean hasActivity) {
-        Tree<StreamId, Delivery> deliveries = empty.pending();
+        OrderStatisticTree<StreamId, Delivery> deliveries = empty.pending();
         for (int left = dump.count(); left > 0; left--) {
             StreamId id = rawId(dump);
             deliveries = deliveries.plus(id, new Delivery(Bytes.EMPTY, dump.fixed(), dump.length()));

@@ -10,7 +10,7 @@ import java.util.function.IntFunction;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
-import org.uitto.samples.redis.types.Tree;
+import org.uitto.samples.redis.types.OrderStatisticTree;
 
 /**
  * Implements {@code SCAN} and its variants over elements ordered by {@link Bytes#BY_HASH}. The cursor is the hash at
@@ -64,7 +64,7 @@ public final class Scan {
     }
 
     /** @param toReply converts an element to its reply parts; empty to omit it */
-    <V> Reply of(Tree<Bytes, V> tree, BiFunction<Bytes, V, List<Reply>> toReply) {
+    <V> Reply of(OrderStatisticTree<Bytes, V> tree, BiFunction<Bytes, V, List<Reply>> toReply) {
         return of(tree.size(), tree::from, toReply);
     }
 

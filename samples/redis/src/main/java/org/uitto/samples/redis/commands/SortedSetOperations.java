@@ -12,10 +12,10 @@ import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.Keyspace;
+import org.uitto.samples.redis.types.OrderStatisticTree;
 import org.uitto.samples.redis.types.RankRange;
 import org.uitto.samples.redis.types.RedisSet;
 import org.uitto.samples.redis.types.RedisSortedSet;
-import org.uitto.samples.redis.types.Tree;
 
 /** The union, intersection and difference of sorted sets. Members of plain sets have a score of 1. */
 final class SortedSetOperations {
@@ -27,7 +27,7 @@ final class SortedSetOperations {
 
     private final Call call;
     private final SetOperation operation;
-    private final List<Tree<Bytes, Double>> inputs = new ArrayList<>();
+    private final List<OrderStatisticTree<Bytes, Double>> inputs = new ArrayList<>();
     private final List<Double> weights = new ArrayList<>();
     private DoubleBinaryOperator aggregate = (one, other) -> Double.isNaN(one + other) ? 0 : one + other;
     private boolean isWithScores;
@@ -124,7 +124,7 @@ final class SortedSetOperations {
         throw RedisError.syntax();
     }
 
-    private static Tree<Bytes, Double> input(Keyspace.@Nullable Entry entry) {
+    private static OrderStatisticTree<Bytes, Double> input(Keyspace.@Nullable Entry entry) {
         if (entry == null) {
             return RedisSortedSet.NONE.byMember();
         } else if (entry.value() instanceof RedisSortedSet scores) {
@@ -132,7 +132,7 @@ final class SortedSetOperations {
         } else if (entry.value() instanceof RedisSet members) {
             List<Map.Entry<Bytes, Double>> all = new ArrayList<>();
             members.all().forEach(each -> all.add(Map.entry(each.getKey(), 1.0)));
-            return Tree.ofSorted(Bytes.BY_HASH, all);
+            return OrderStatisticTree.ofSorted(Bytes.BY_HASH, all);
         }
         throw RedisError.wrongType();
     }
@@ -152,9 +152,11 @@ final class SortedSetOperations {
             }
             return RedisSortedSet.of(joined, call::setting);
         }
-        Tree<Bytes, Double> fewest = operation == SetOperation.DIFF
+        OrderStatisticTree<Bytes, Double> fewest = operation == SetOperation.DIFF
                 ? inputs.get(0)
-                : inputs.stream().min(Comparator.comparingInt(Tree::size)).orElseThrow();
+                : inputs.stream()
+                        .min(Comparator.comparingInt(OrderStatisticTree::size))
+                        .orElseThrow();
         for (Map.Entry<Bytes, Double> each : fewest) {
             Double score = operation == SetOperation.DIFF ? scoreOfOnly(each) : scoreOfCommon(each.getKey());
             if (score != null) {

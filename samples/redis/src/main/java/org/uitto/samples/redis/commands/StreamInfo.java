@@ -9,11 +9,11 @@ import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.ConsumerGroup;
 import org.uitto.samples.redis.types.ConsumerGroup.Consumer;
 import org.uitto.samples.redis.types.ConsumerGroup.Delivery;
+import org.uitto.samples.redis.types.OrderStatisticTree;
 import org.uitto.samples.redis.types.Stream;
 import org.uitto.samples.redis.types.StreamId;
 import org.uitto.samples.redis.types.StreamNode.Entry;
 import org.uitto.samples.redis.types.StreamProgress;
-import org.uitto.samples.redis.types.Tree;
 
 /** {@code XINFO}: information about a stream, its groups and their consumers. */
 final class StreamInfo {
@@ -146,7 +146,8 @@ final class StreamInfo {
                 .reply();
     }
 
-    private static <V> Reply pending(ConsumerGroup group, Tree<StreamId, V> ids, long max, boolean isWithOwner) {
+    private static <V> Reply pending(
+            ConsumerGroup group, OrderStatisticTree<StreamId, V> ids, long max, boolean isWithOwner) {
         List<Reply> rows = new ArrayList<>();
         for (Map.Entry<StreamId, V> each : ConsumerGroup.between(ids, StreamId.MIN, StreamId.MAX, max)) {
             Delivery delivery = group.pending().get(each.getKey());

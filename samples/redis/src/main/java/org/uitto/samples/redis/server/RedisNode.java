@@ -20,7 +20,7 @@ import org.uitto.RoleChanged;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.redis.replica.ReplicatedRedis;
 import org.uitto.tools.commandline.SettingsRefused;
-import org.uitto.tools.server.ReplicaWatch;
+import org.uitto.tools.server.ReplicaHaltDetector;
 import org.uitto.tools.server.ServingNode;
 
 /**
@@ -48,7 +48,7 @@ public final class RedisNode extends AbstractBehavior<Object> {
     }
 
     /** Starts this node's replicas and listens at {@code address}; requests wait until there is a leader. */
-    public static ReplicaWatch start(ActorSystem<?> system, RedisSettings settings, InetSocketAddress address) {
+    public static ReplicaHaltDetector start(ActorSystem<?> system, RedisSettings settings, InetSocketAddress address) {
         RedisServer server = new RedisServer(system, settings, address);
         CompletableFuture<Object> serving = new CompletableFuture<>();
         ActorRef<Object> node = system.systemActorOf(
@@ -64,7 +64,7 @@ public final class RedisNode extends AbstractBehavior<Object> {
                         failure == null
                                 ? new QueryGroupCount()
                                 : new StartFailed(ServingNode.cannotListen("a Redis", address, failure))));
-        return ReplicaWatch.of(
+        return ReplicaHaltDetector.of(
                 system,
                 IntStream.range(0, settings.slots().groups())
                         .mapToObj(Slots::nameOf)

@@ -18,21 +18,27 @@ import org.uitto.samples.redis.protocol.Bytes;
 @SuppressWarnings("ReferenceEquality")
 public // A changed value is a different instance.
 record ConsumerGroup(
-        StreamId last, long entriesRead, Tree<StreamId, Delivery> pending, Tree<Bytes, Consumer> consumers) {
+        StreamId last,
+        long entriesRead,
+        OrderStatisticTree<StreamId, Delivery> pending,
+        OrderStatisticTree<Bytes, Consumer> consumers) {
     public static final long UNKNOWN = -1;
 
     private static final int ENTRY_BYTES = 40;
     private static final int CONSUMER_BYTES = 40;
 
-    private static final Tree<StreamId, Delivery> NOTHING_PENDING = Tree.empty(Comparator.naturalOrder());
-    private static final Tree<StreamId, Boolean> NO_IDS = Tree.empty(Comparator.naturalOrder());
-    private static final Tree<Bytes, Consumer> NO_CONSUMERS = Tree.empty(Comparator.naturalOrder());
+    private static final OrderStatisticTree<StreamId, Delivery> NOTHING_PENDING =
+            OrderStatisticTree.empty(Comparator.naturalOrder());
+    private static final OrderStatisticTree<StreamId, Boolean> NO_IDS =
+            OrderStatisticTree.empty(Comparator.naturalOrder());
+    private static final OrderStatisticTree<Bytes, Consumer> NO_CONSUMERS =
+            OrderStatisticTree.empty(Comparator.naturalOrder());
 
     /** The delivery of an entry to a consumer at {@code atMillis}; {@code count} is the number of deliveries so far. */
     public record Delivery(Bytes consumer, long atMillis, long count) {}
 
     /** @param pending the ids of the consumer's unacknowledged entries */
-    public record Consumer(long seenAtMillis, Tree<StreamId, Boolean> pending) {}
+    public record Consumer(long seenAtMillis, OrderStatisticTree<StreamId, Boolean> pending) {}
 
     public static ConsumerGroup from(StreamId last, long entriesRead) {
         return new ConsumerGroup(last, entriesRead, NOTHING_PENDING, NO_CONSUMERS);
@@ -47,7 +53,8 @@ record ConsumerGroup(
         return new ConsumerGroup(newLast, newEntriesRead, pending, consumers);
     }
 
-    private ConsumerGroup with(Tree<StreamId, Delivery> newPending, Tree<Bytes, Consumer> newConsumers) {
+    private ConsumerGroup with(
+            OrderStatisticTree<StreamId, Delivery> newPending, OrderStatisticTree<Bytes, Consumer> newConsumers) {
         return new ConsumerGroup(last, entriesRead, newPending, newConsumers);
     }
 
@@ -57,13 +64,13 @@ record ConsumerGroup(
     }
 
     /** Returns a consumer's pending ids; empty for an unknown consumer. */
-    public Tree<StreamId, Boolean> pendingOf(Bytes consumer) {
+    public OrderStatisticTree<StreamId, Boolean> pendingOf(Bytes consumer) {
         Consumer known = consumers.get(consumer);
         return known == null ? NO_IDS : known.pending;
     }
 
     public ConsumerGroup without(Bytes consumer) {
-        Tree<StreamId, Delivery> rest = pending;
+        OrderStatisticTree<StreamId, Delivery> rest = pending;
         for (Map.Entry<StreamId, Boolean> each : pendingOf(consumer)) {
             rest = rest.minus(each.getKey());
         }
@@ -85,12 +92,13 @@ record ConsumerGroup(
         return delivery == null ? this : with(pending.minus(id), withOwnership(delivery.consumer, id, false));
     }
 
-    private Tree<Bytes, Consumer> withOwnership(Bytes name, StreamId id, boolean isHeld) {
+    private OrderStatisticTree<Bytes, Consumer> withOwnership(Bytes name, StreamId id, boolean isHeld) {
         Consumer consumer = consumers.get(name);
         if (consumer == null) {
             throw new IllegalStateException("There is no consumer " + name);
         }
-        Tree<StreamId, Boolean> held = isHeld ? consumer.pending.plus(id, true) : consumer.pending.minus(id);
+        OrderStatisticTree<StreamId, Boolean> held =
+                isHeld ? consumer.pending.plus(id, true) : consumer.pending.minus(id);
         return consumers.plus(name, new Consumer(consumer.seenAtMillis, held));
     }
 
@@ -126,7 +134,7 @@ record ConsumerGroup(
 
     /** Returns up to {@code max} pending entries from {@code start} to {@code end}, both inclusive, in order. */
     public static <V> List<Map.Entry<StreamId, V>> between(
-            Tree<StreamId, V> ids, StreamId start, StreamId end, long max) {
+            OrderStatisticTree<StreamId, V> ids, StreamId start, StreamId end, long max) {
         List<Map.Entry<StreamId, V>> found = new ArrayList<>();
         for (var rest = ids.from(ids.rank(start)); rest.hasNext() && found.size() < max; ) {
             Map.Entry<StreamId, V> each = rest.next();

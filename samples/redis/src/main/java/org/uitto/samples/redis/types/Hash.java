@@ -15,10 +15,11 @@ import org.uitto.samples.redis.protocol.Bytes;
  * @param isLarge whether it has ever exceeded the listpack limits
  * @param arrivals the number of fields inserted so far
  */
-public record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long bytes) implements Value {
+public record Hash(OrderStatisticTree<Bytes, Field> fields, boolean isLarge, long arrivals, long bytes)
+        implements Value {
     static final RedisType<Hash> KIND =
             new RedisType<>(2, "hash", Hash.class, (output, hash) -> hash.write(output), Hash::read);
-    public static final Hash EMPTY = new Hash(Tree.empty(Bytes.BY_HASH), false, 0, 0);
+    public static final Hash EMPTY = new Hash(OrderStatisticTree.empty(Bytes.BY_HASH), false, 0, 0);
 
     private static final int OVERHEAD_BYTES = 40;
 
@@ -30,7 +31,8 @@ public record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, lo
         Field before = fields.get(name);
         long longest = limits.applyAsLong(ReplicatedConfig.HASH_MAX_LISTPACK_VALUE);
         long more = before == null ? name.length() + OVERHEAD_BYTES : -before.value.length();
-        Tree<Bytes, Field> after = fields.plus(name, new Field(value, before == null ? arrivals : before.arrival));
+        OrderStatisticTree<Bytes, Field> after =
+                fields.plus(name, new Field(value, before == null ? arrivals : before.arrival));
         return new Hash(
                 after,
                 isLarge
@@ -95,6 +97,6 @@ public record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, lo
             fields.add(Map.entry(name, new Field(value, input.readVarLong(true))));
             bytes += name.length() + value.length() + OVERHEAD_BYTES;
         }
-        return new Hash(Tree.ofSorted(Bytes.BY_HASH, fields), isLarge, arrivals, bytes);
+        return new Hash(OrderStatisticTree.ofSorted(Bytes.BY_HASH, fields), isLarge, arrivals, bytes);
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 
 /**
- * An immutable hash trie ordered by {@link Bytes#BY_HASH}, for very many keys. A single {@link Tree} would have a cache
+ * An immutable hash trie ordered by {@link Bytes#BY_HASH}, for very many keys. A single {@link OrderStatisticTree} would have a cache
  * miss at each of its 20 levels; here the digits of a key's hash lead through a few wide branches to a small tree.
  */
 public final class HashTrie<V> implements Iterable<Map.Entry<Bytes, V>> {
@@ -20,15 +20,15 @@ public final class HashTrie<V> implements Iterable<Map.Entry<Bytes, V>> {
     /** A larger leaf is split into a branch, unless all its keys have the same hash. */
     private static final int MAX_LEAF_SIZE = 8;
 
-    private static final HashTrie<?> EMPTY = new HashTrie<>(Tree.empty(Bytes.BY_HASH));
+    private static final HashTrie<?> EMPTY = new HashTrie<>(OrderStatisticTree.empty(Bytes.BY_HASH));
 
     /** Either a leaf with the entries, or one subtrie per digit. */
-    private final Tree<Bytes, V> leaf;
+    private final OrderStatisticTree<Bytes, V> leaf;
 
     private final HashTrie<V> @Nullable [] branches;
     private final int size;
 
-    private HashTrie(Tree<Bytes, V> leaf) {
+    private HashTrie(OrderStatisticTree<Bytes, V> leaf) {
         this.leaf = leaf;
         this.branches = null;
         this.size = leaf.size();
@@ -75,12 +75,12 @@ public final class HashTrie<V> implements Iterable<Map.Entry<Bytes, V>> {
             int digit = digit(key, depth);
             return with(branches, digit, branches[digit].plus(key, value, depth + 1));
         }
-        Tree<Bytes, V> more = leaf.plus(key, value);
+        OrderStatisticTree<Bytes, V> more = leaf.plus(key, value);
         return more.size() <= MAX_LEAF_SIZE || depth == DIGITS ? new HashTrie<>(more) : branchOf(more, depth);
     }
 
     @SuppressWarnings("unchecked") // Java cannot create a generic array.
-    private static <V> HashTrie<V> branchOf(Tree<Bytes, V> all, int depth) {
+    private static <V> HashTrie<V> branchOf(OrderStatisticTree<Bytes, V> all, int depth) {
         HashTrie<V>[] branches = (HashTrie<V>[]) new HashTrie<?>[WIDTH];
         Arrays.fill(branches, EMPTY);
         for (Map.Entry<Bytes, V> each : all) {
@@ -96,14 +96,14 @@ public final class HashTrie<V> implements Iterable<Map.Entry<Bytes, V>> {
 
     private HashTrie<V> minus(Bytes key, int depth) {
         if (branches == null) {
-            Tree<Bytes, V> fewer = leaf.minus(key);
+            OrderStatisticTree<Bytes, V> fewer = leaf.minus(key);
             return fewer.isEmpty() ? empty() : new HashTrie<>(fewer);
         }
         int digit = digit(key, depth);
         HashTrie<V> fewer = with(branches, digit, branches[digit].minus(key, depth + 1));
         return fewer.size > MAX_LEAF_SIZE / 2
                 ? fewer
-                : new HashTrie<>(Tree.ofSorted(Bytes.BY_HASH, ImmutableList.copyOf(fewer)));
+                : new HashTrie<>(OrderStatisticTree.ofSorted(Bytes.BY_HASH, ImmutableList.copyOf(fewer)));
     }
 
     private HashTrie<V> with(HashTrie<V>[] before, int digit, HashTrie<V> branch) {

@@ -52,19 +52,23 @@ public final class Keyspace implements KryoSerializable {
 
     public static final Keyspace EMPTY = new Keyspace(
             HashTrie.empty(),
-            Tree.empty(Deadline.ORDER),
+            OrderStatisticTree.empty(Deadline.ORDER),
             0,
             EMPTY_BYTES,
             new Metadata(0, PubSubBacklog.EMPTY, Map.of()));
 
     private final HashTrie<Entry> entries;
-    private final Tree<Deadline, Boolean> deadlines;
+    private final OrderStatisticTree<Deadline, Boolean> deadlines;
     private final long changes;
     private final long bytes;
     private final Metadata metadata;
 
     private Keyspace(
-            HashTrie<Entry> entries, Tree<Deadline, Boolean> deadlines, long changes, long bytes, Metadata metadata) {
+            HashTrie<Entry> entries,
+            OrderStatisticTree<Deadline, Boolean> deadlines,
+            long changes,
+            long bytes,
+            Metadata metadata) {
         this.entries = entries;
         this.deadlines = deadlines;
         this.changes = changes;
@@ -135,7 +139,7 @@ public final class Keyspace implements KryoSerializable {
 
     private Keyspace with(Bytes key, Entry entry) {
         Entry before = entries.get(key);
-        Tree<Deadline, Boolean> nextDeadlines = deadlines;
+        OrderStatisticTree<Deadline, Boolean> nextDeadlines = deadlines;
         if (before == null || before.expiresAtMillis != entry.expiresAtMillis) {
             nextDeadlines = withoutDeadline(key, before);
             if (entry.expiresAtMillis != NEVER) {
@@ -162,7 +166,7 @@ public final class Keyspace implements KryoSerializable {
                         metadata);
     }
 
-    private Tree<Deadline, Boolean> withoutDeadline(Bytes key, @Nullable Entry entry) {
+    private OrderStatisticTree<Deadline, Boolean> withoutDeadline(Bytes key, @Nullable Entry entry) {
         return entry == null || entry.expiresAtMillis == NEVER
                 ? deadlines
                 : deadlines.minus(new Deadline(entry.expiresAtMillis, key));
@@ -245,7 +249,11 @@ public final class Keyspace implements KryoSerializable {
         }
         BytesCodec.readEnd(input);
         return new Keyspace(
-                entries, Tree.ofSorted(Deadline.ORDER, List.copyOf(deadlines.entrySet())), changes, bytes, metadata);
+                entries,
+                OrderStatisticTree.ofSorted(Deadline.ORDER, List.copyOf(deadlines.entrySet())),
+                changes,
+                bytes,
+                metadata);
     }
 
     @Override

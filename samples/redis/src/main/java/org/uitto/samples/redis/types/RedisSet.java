@@ -15,13 +15,13 @@ import org.uitto.samples.redis.protocol.Numbers;
  *
  * @param isLarge whether it has ever exceeded the intset limit or held a non-integer
  */
-public record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) implements Value {
+public record RedisSet(OrderStatisticTree<Bytes, Boolean> all, boolean isLarge, long bytes) implements Value {
     static final RedisType<RedisSet> KIND =
             new RedisType<>(3, "set", RedisSet.class, (output, members) -> members.write(output), RedisSet::read);
     private static final int MAX_INTSET_ENTRIES = 512;
     private static final int OVERHEAD_BYTES = 24;
 
-    public static final RedisSet NONE = new RedisSet(Tree.empty(Bytes.BY_HASH), false, 0);
+    public static final RedisSet NONE = new RedisSet(OrderStatisticTree.empty(Bytes.BY_HASH), false, 0);
 
     /** Builds a set in bulk, which is faster than adding members one by one. */
     public static RedisSet of(Set<Bytes> members) {
@@ -34,7 +34,7 @@ public record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) im
             bytes += each.length() + OVERHEAD_BYTES;
         }
         all.sort(Map.Entry.comparingByKey(Bytes.BY_HASH));
-        return new RedisSet(Tree.ofSorted(Bytes.BY_HASH, all), isLarge, bytes);
+        return new RedisSet(OrderStatisticTree.ofSorted(Bytes.BY_HASH, all), isLarge, bytes);
     }
 
     public RedisSet plus(Bytes member) {
@@ -96,6 +96,6 @@ public record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) im
             all.add(Map.entry(member, true));
             bytes += member.length() + OVERHEAD_BYTES;
         }
-        return new RedisSet(Tree.ofSorted(Bytes.BY_HASH, all), isLarge, bytes);
+        return new RedisSet(OrderStatisticTree.ofSorted(Bytes.BY_HASH, all), isLarge, bytes);
     }
 }

@@ -15,12 +15,16 @@ import org.uitto.samples.redis.protocol.Bytes;
  *
  * @param isLarge whether it has ever exceeded the listpack limits
  */
-public record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrder, boolean isLarge, long bytes)
+public record RedisSortedSet(
+        OrderStatisticTree<Bytes, Double> byMember,
+        OrderStatisticTree<Scored, Boolean> inOrder,
+        boolean isLarge,
+        long bytes)
         implements Value {
     static final RedisType<RedisSortedSet> KIND = new RedisType<>(
             4, "zset", RedisSortedSet.class, (output, scores) -> scores.write(output), RedisSortedSet::read);
-    public static final RedisSortedSet NONE =
-            new RedisSortedSet(Tree.empty(Bytes.BY_HASH), Tree.empty(Comparator.naturalOrder()), false, 0);
+    public static final RedisSortedSet NONE = new RedisSortedSet(
+            OrderStatisticTree.empty(Bytes.BY_HASH), OrderStatisticTree.empty(Comparator.naturalOrder()), false, 0);
 
     private static final int OVERHEAD_BYTES = 40;
 
@@ -73,8 +77,8 @@ public record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean>
         inOrder.sort(Map.Entry.comparingByKey());
         byMember.sort(Map.Entry.comparingByKey(Bytes.BY_HASH));
         return new RedisSortedSet(
-                Tree.ofSorted(Bytes.BY_HASH, byMember),
-                Tree.ofSorted(Comparator.naturalOrder(), inOrder),
+                OrderStatisticTree.ofSorted(Bytes.BY_HASH, byMember),
+                OrderStatisticTree.ofSorted(Comparator.naturalOrder(), inOrder),
                 isLarge,
                 bytes);
     }
@@ -86,7 +90,8 @@ public record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean>
         if (before != null && before == score) {
             return this;
         }
-        Tree<Scored, Boolean> others = before == null ? inOrder : inOrder.minus(new Scored(before, member));
+        OrderStatisticTree<Scored, Boolean> others =
+                before == null ? inOrder : inOrder.minus(new Scored(before, member));
         return new RedisSortedSet(
                 byMember.plus(member, score),
                 others.plus(new Scored(score, member), true),

@@ -21,13 +21,13 @@ import org.uitto.samples.redis.types.StreamNode.Entry;
  * @param added the number of entries ever added
  */
 public record Stream(
-        Tree<StreamId, StreamNode> nodes,
+        OrderStatisticTree<StreamId, StreamNode> nodes,
         long length,
         StreamId last,
         StreamId lastDeleted,
         long added,
         long bytes,
-        Tree<Bytes, ConsumerGroup> groups)
+        OrderStatisticTree<Bytes, ConsumerGroup> groups)
         implements Value {
     static final RedisType<Stream> KIND =
             new RedisType<>(6, "stream", Stream.class, (output, stream) -> stream.write(output), Stream::read);
@@ -36,13 +36,13 @@ public record Stream(
     private static final int WORD_BYTES = 16;
 
     public static final Stream EMPTY = new Stream(
-            Tree.empty(Comparator.naturalOrder()),
+            OrderStatisticTree.empty(Comparator.naturalOrder()),
             0,
             StreamId.MIN,
             StreamId.MIN,
             0,
             0,
-            Tree.empty(Comparator.naturalOrder()));
+            OrderStatisticTree.empty(Comparator.naturalOrder()));
 
     @Override
     public RedisType<?> kind() {
@@ -73,7 +73,7 @@ public record Stream(
     /** Appends an entry, whose id must be higher than all earlier ones. */
     public Stream plus(Entry entry, long maxNodeEntries, long maxNodeBytes) {
         Map.Entry<StreamId, StreamNode> tail = nodes.isEmpty() ? null : nodes.at(nodes.size() - 1);
-        Tree<StreamId, StreamNode> next;
+        OrderStatisticTree<StreamId, StreamNode> next;
         if (tail == null || isFull(tail.getValue(), entry, maxNodeEntries, maxNodeBytes)) {
             next = nodes.plus(entry.id(), StreamNode.of(entry));
         } else {
@@ -240,7 +240,13 @@ public record Stream(
         }
         checkOrder(nodes, last);
         Stream stream = new Stream(
-                Tree.ofSorted(Comparator.naturalOrder(), nodes), length, last, lastDeleted, added, bytes, EMPTY.groups);
+                OrderStatisticTree.ofSorted(Comparator.naturalOrder(), nodes),
+                length,
+                last,
+                lastDeleted,
+                added,
+                bytes,
+                EMPTY.groups);
         for (int left = BytesCodec.readCount(input); left > 0; left--) {
             stream = stream.with(BytesCodec.read(input), ConsumerGroup.read(input));
         }

@@ -32,7 +32,7 @@ import org.uitto.samples.redis.replica.ReplicatedRedis;
 import org.uitto.samples.redis.replica.Request;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.server.LoopbackPorts;
-import org.uitto.tools.server.ReplicaWatch;
+import org.uitto.tools.server.ReplicaHaltDetector;
 import org.uitto.tools.server.ServiceSettings;
 import org.uitto.tools.server.ServingNode;
 import redis.clients.jedis.Jedis;
@@ -57,7 +57,7 @@ class PendingRequestsTest {
         system = ActorSystems.start(settings, Behaviors.empty());
         server = new RedisServer(system, RedisSettings.of(settings), address);
         server.start().join();
-        ReplicaWatch.of(
+        ReplicaHaltDetector.of(
                         system,
                         List.of(ReplicatedRedis.NAME),
                         CompletableFuture.completedFuture(address),

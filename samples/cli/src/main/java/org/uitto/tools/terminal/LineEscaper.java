@@ -1,8 +1,8 @@
 package org.uitto.tools.terminal;
 
 /** Escapes untrusted text for a terminal or a log, so that it stays on one line and contains no control characters. */
-public final class OneLine {
-    private OneLine() {}
+public final class LineEscaper {
+    private LineEscaper() {}
 
     /**
      * Returns {@code text} with each control character replaced by an escape such as {@code \n}, {@code \t}, {@code \r}

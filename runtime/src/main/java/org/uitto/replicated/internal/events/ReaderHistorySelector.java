@@ -9,7 +9,7 @@ import org.uitto.replicated.internal.protocol.PageOrigin;
  * Decides which history of a group an event reader takes its pages from. The reader keeps to one history while a replica of it has a leader.
  * Replicas of other histories are skipped, and the best of them is remembered as an alternative. Thread-safe.
  */
-final class ReaderHistory {
+final class ReaderHistorySelector {
     /** A replica of another history that has a leader. */
     record Alternative(String contact, PageOrigin origin) {}
 

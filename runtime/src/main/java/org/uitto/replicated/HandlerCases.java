@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * The ordered cases of a command or event handler. The first case that matches both the input and the state handles the
  * input. Not thread-safe.
  */
-final class Cases<State, Input, Result> {
+final class HandlerCases<State, Input, Result> {
     /** A handler and the predicates that select it. */
     record Case<State, Input, Result>(
             Predicate<? super State> state, Predicate<? super Input> input, BiFunction<State, Input, Result> handler) {}
@@ -18,18 +18,18 @@ final class Cases<State, Input, Result> {
     private final List<Case<State, Input, Result>> all;
 
     /** Creates an empty list; {@code kind} names the input in the error for a missing case. */
-    Cases(String kind) {
+    HandlerCases(String kind) {
         this(kind, new ArrayList<>());
     }
 
-    private Cases(String kind, List<Case<State, Input, Result>> all) {
+    private HandlerCases(String kind, List<Case<State, Input, Result>> all) {
         this.kind = kind;
         this.all = all;
     }
 
     /** Returns an immutable copy. */
-    Cases<State, Input, Result> copy() {
-        return new Cases<>(kind, List.copyOf(all));
+    HandlerCases<State, Input, Result> copy() {
+        return new HandlerCases<>(kind, List.copyOf(all));
     }
 
     void add(Case<State, Input, Result> newCase) {

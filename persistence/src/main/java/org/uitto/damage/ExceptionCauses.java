@@ -3,8 +3,8 @@ package org.uitto.damage;
 import java.util.Optional;
 
 /** Searches the cause chain of an exception. */
-final class Causes {
-    private Causes() {}
+final class ExceptionCauses {
+    private ExceptionCauses() {}
 
     /** Returns the first of {@code failure} and its causes that is a {@code T}. */
     static <T> Optional<T> first(Class<T> type, Throwable failure) {

@@ -9,7 +9,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
  * history that {@linkplain Lineage#supersedes supersedes} it, and only if its own has no leader during a grace period, so that one restored
  * node does not draw clients away from a healthy majority. Not thread-safe.
  */
-final class FollowedHistory {
+final class ProxyHistorySelector {
     /** The treatment of one {@link LeaderInfo}. */
     enum Verdict {
         /** It is from the followed history, or nothing suggests otherwise. */

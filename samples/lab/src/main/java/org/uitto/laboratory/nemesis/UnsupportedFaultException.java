@@ -1,10 +1,10 @@
 package org.uitto.laboratory.nemesis;
 
 /** Signals that this machine does not support a fault. The message names what is missing and the remedy. */
-public final class Unavailable extends Exception {
+public final class UnsupportedFaultException extends Exception {
     private static final long serialVersionUID = 1;
 
-    Unavailable(String message) {
+    UnsupportedFaultException(String message) {
         super(message);
     }
 }

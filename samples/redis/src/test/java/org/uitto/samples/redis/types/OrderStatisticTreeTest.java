@@ -11,11 +11,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class TreeTest {
+class OrderStatisticTreeTest {
     @Test
     void behavesLikeASortedMapWithRanks() {
         Random random = new Random(7);
-        Tree<Integer, Integer> tree = Tree.empty(Comparator.naturalOrder());
+        OrderStatisticTree<Integer, Integer> tree = OrderStatisticTree.empty(Comparator.naturalOrder());
         TreeMap<Integer, Integer> map = new TreeMap<>();
 
         for (int i = 0; i < 20_000; i++) {
@@ -48,6 +48,7 @@ class TreeTest {
     void ofSortedRejectsDuplicateKeys() {
         List<Map.Entry<Integer, Integer>> repeated = List.of(Map.entry(1, 1), Map.entry(2, 1), Map.entry(2, 2));
 
-        assertThrows(IllegalArgumentException.class, () -> Tree.ofSorted(Comparator.naturalOrder(), repeated));
+        assertThrows(
+                IllegalArgumentException.class, () -> OrderStatisticTree.ofSorted(Comparator.naturalOrder(), repeated));
     }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SmallMachineTest {
+class SmallMachineOptionsTest {
     /** The file makes the JVM ignore unrecognized options, so a misspelled or removed one would go unnoticed. */
     @Test
     void theJvmRecognizesEveryOptionInTheFile() throws IOException, InterruptedException {
@@ -21,7 +21,7 @@ class SmallMachineTest {
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
 
         assertEquals(0, process.waitFor(), output);
-        List<String> everywhere = SmallMachine.javaOptions().stream()
+        List<String> everywhere = SmallMachineOptions.javaOptions().stream()
                 .filter(option -> !option.contains("HugePages"))
                 .toList();
         assertEquals(5, everywhere.size());

@@ -16,7 +16,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 
 /** Tests which replicas a backup may copy from when nodes of two histories reply. */
-class CurrentHistoryTest {
+class BackupSourceSelectorTest {
     private static final GroupId GROUP = new GroupId("group");
     private static final NodeId A = new NodeId("a");
 
@@ -33,20 +33,20 @@ class CurrentHistoryTest {
 
     @Test
     void excludesANodeOfAnotherHistory() throws Exception {
-        assertEquals(List.of(leader, follower), CurrentHistory.among(GROUP, List.of(leftover, leader, follower)));
+        assertEquals(List.of(leader, follower), BackupSourceSelector.among(GROUP, List.of(leftover, leader, follower)));
     }
 
     @Test
     void withoutALeaderUsesReplicasOnlyIfTheyAgree() throws Exception {
-        assertEquals(List.of(follower), CurrentHistory.among(GROUP, List.of(follower)));
-        assertEquals(List.of(), CurrentHistory.among(GROUP, List.of(follower, leftover)));
+        assertEquals(List.of(follower), BackupSourceSelector.among(GROUP, List.of(follower)));
+        assertEquals(List.of(), BackupSourceSelector.among(GROUP, List.of(follower, leftover)));
     }
 
     @Test
     void refusesToChooseBetweenTwoLeaders() {
         UnusableBackupException refusal = assertThrows(
                 UnusableBackupException.class,
-                () -> CurrentHistory.among(GROUP, List.of(leader, replica("c", true, 2))));
+                () -> BackupSourceSelector.among(GROUP, List.of(leader, replica("c", true, 2))));
 
         assertTrue(String.valueOf(refusal.getMessage()).contains("have leaders, at [a, c]"));
     }

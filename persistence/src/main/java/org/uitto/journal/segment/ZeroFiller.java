@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Fills files with zeros. */
-final class Zeros {
+final class ZeroFiller {
     private static final int CHUNK_BYTES = 1 << 20;
     /** On the heap, so that loading this class cannot fail for lack of direct memory. */
     private static final ByteBuffer CHUNK = ByteBuffer.allocate(CHUNK_BYTES).asReadOnlyBuffer();
 
-    private Zeros() {}
+    private ZeroFiller() {}
 
     /** Returns a buffer of {@code bytes} zeros, but at most {@link #CHUNK_BYTES}. */
     static ByteBuffer chunk(long bytes) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Balanced by weight, as in S. Adams, <i>Efficient sets: a balancing act</i>.
  */
-public final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
+public final class OrderStatisticTree<K, V> implements Iterable<Map.Entry<K, V>> {
     private static final int DELTA = 3;
     private static final int RATIO = 2;
 
@@ -29,13 +29,13 @@ public final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
     private final Comparator<? super K> order;
     private final @Nullable Node<K, V> root;
 
-    private Tree(Comparator<? super K> order, @Nullable Node<K, V> root) {
+    private OrderStatisticTree(Comparator<? super K> order, @Nullable Node<K, V> root) {
         this.order = order;
         this.root = root;
     }
 
-    static <K, V> Tree<K, V> empty(Comparator<? super K> order) {
-        return new Tree<>(order, null);
+    static <K, V> OrderStatisticTree<K, V> empty(Comparator<? super K> order) {
+        return new OrderStatisticTree<>(order, null);
     }
 
     /**
@@ -43,13 +43,14 @@ public final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
      *
      * @throws IllegalArgumentException if the entries are not strictly ascending
      */
-    public static <K, V> Tree<K, V> ofSorted(Comparator<? super K> order, List<? extends Map.Entry<K, V>> entries) {
+    public static <K, V> OrderStatisticTree<K, V> ofSorted(
+            Comparator<? super K> order, List<? extends Map.Entry<K, V>> entries) {
         for (int i = 1; i < entries.size(); i++) {
             if (order.compare(entries.get(i - 1).getKey(), entries.get(i).getKey()) >= 0) {
                 throw new IllegalArgumentException(entries.get(i).getKey() + " is out of order");
             }
         }
-        return new Tree<>(order, build(entries, 0, entries.size()));
+        return new OrderStatisticTree<>(order, build(entries, 0, entries.size()));
     }
 
     private static <K, V> @Nullable Node<K, V> build(List<? extends Map.Entry<K, V>> entries, int start, int end) {
@@ -86,12 +87,12 @@ public final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
     }
 
     /** Returns this map with {@code key} added or replaced. */
-    public Tree<K, V> plus(K key, V value) {
-        return new Tree<>(order, plus(root, key, value));
+    public OrderStatisticTree<K, V> plus(K key, V value) {
+        return new OrderStatisticTree<>(order, plus(root, key, value));
     }
 
-    Tree<K, V> minus(K key) {
-        return contains(key) ? new Tree<>(order, minus(root, key)) : this;
+    OrderStatisticTree<K, V> minus(K key) {
+        return contains(key) ? new OrderStatisticTree<>(order, minus(root, key)) : this;
     }
 
     /** Returns the number of keys before {@code key}, which need not be present. */
@@ -181,7 +182,7 @@ public final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
     /** Two trees are equal if they have equal entries in the same order. */
     @Override
     public boolean equals(@Nullable Object other) {
-        if (!(other instanceof Tree<?, ?> tree) || size() != tree.size()) {
+        if (!(other instanceof OrderStatisticTree<?, ?> tree) || size() != tree.size()) {
             return false;
         }
         Iterator<?> others = tree.iterator();

@@ -25,7 +25,7 @@ import org.uitto.tracing.UittoTracing;
 /** A node or a client that is started with the OpenTelemetry agent is traced without any configuration. */
 @Tag("thorough")
 @Timeout(180)
-class AgentTracesTest {
+class JavaAgentTracingTest {
     @BeforeEach
     void registerGlobalOpenTelemetry() {
         GlobalOpenTelemetry.resetForTest();

@@ -15,7 +15,7 @@ import org.uitto.StatusChange.Ended;
 import org.uitto.log.GroupId;
 
 /** The actor that keeps the meters up to date, and removes them when it stops. */
-final class MetricsWatch {
+final class MeterUpdater {
     /** Stops the actor. */
     enum Stop implements NoSerializationVerificationNeeded {
         INSTANCE
@@ -28,7 +28,7 @@ final class MetricsWatch {
     /** The groups of this node that did not reply to the latest status request. */
     private record Unresponsive(List<GroupId> groups) implements NoSerializationVerificationNeeded {}
 
-    private MetricsWatch() {}
+    private MeterUpdater() {}
 
     /**
      * Creates the behavior, which must be subscribed to the status changes of this node's groups.

@@ -8,8 +8,8 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 
 /** A replacement for {@link ActorContext#ask}, whose Java version passes each reply through the JVM's common pool. */
-final class Asks {
-    private Asks() {}
+final class DirectAsk {
+    private DirectAsk() {}
 
     /** Asks {@code target} and sends the adapted reply or failure to the actor. {@code adapter} must not touch the actor's state. */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback passes on both outcomes.

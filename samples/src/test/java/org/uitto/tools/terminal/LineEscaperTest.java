@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Escaping of text that could control a terminal or forge a line. */
-class OneLineTest {
+class LineEscaperTest {
     private static final String HOSTILE = "a\u001b[2J\r\nb\t\u0007\u0000\u007f\u009b1m\u2028\u202ec\u2066";
     private static final String SHOWN = "a\\u001b[2J\\r\\nb\\t\\u0007\\u0000\\u007f\\u009b1m\\u2028\\u202ec\\u2066";
 
     @Test
     void escapesControlCharacters() {
-        assertEquals(SHOWN, OneLine.of(HOSTILE));
+        assertEquals(SHOWN, LineEscaper.of(HOSTILE));
     }
 
     @Test
     void leavesAllOtherTextAlone() {
         for (String text : List.of("", "C:\\new \"x\"", "Übergrößenträger 流木 👩‍👩‍👧 שלום", "{\"a\":\"\\u001b\"}")) {
-            assertSame(text, OneLine.of(text));
+            assertSame(text, LineEscaper.of(text));
         }
     }
 
@@ -36,7 +36,7 @@ class OneLineTest {
     void preservesTheMeaningOfJson() throws IOException {
         ObjectMapper json = new ObjectMapper();
 
-        String line = OneLine.of(json.writeValueAsString(HOSTILE));
+        String line = LineEscaper.of(json.writeValueAsString(HOSTILE));
 
         assertFalse(line.chars().anyMatch(Character::isISOControl), line);
         assertEquals(HOSTILE, json.readValue(line, String.class));

@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.Map;
 
 /** A preloaded library that intercepts each node's fsync calls, controlled by a file. */
-final class SyncLibrary {
+final class FsyncInterceptor {
     private final Path library;
     private final Path folder;
 
-    private SyncLibrary(Path library, Path folder) {
+    private FsyncInterceptor(Path library, Path folder) {
         this.library = library;
         this.folder = folder;
     }
@@ -21,10 +21,11 @@ final class SyncLibrary {
      * Compiles the library.
      *
      * @param folder the output directory
-     * @throws Unavailable if it cannot be compiled
+     * @throws UnsupportedFaultException if it cannot be compiled
      */
-    static SyncLibrary compile(Path folder) throws Unavailable {
-        return new SyncLibrary(ExternalCommand.compile("sync-faults.c", folder, "-shared", "-fPIC", "-ldl"), folder);
+    static FsyncInterceptor compile(Path folder) throws UnsupportedFaultException {
+        return new FsyncInterceptor(
+                ExternalCommand.compile("sync-faults.c", folder, "-shared", "-fPIC", "-ldl"), folder);
     }
 
     /** Returns the environment variables for the process of {@code node}. */

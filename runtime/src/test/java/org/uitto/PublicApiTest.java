@@ -34,16 +34,16 @@ import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
 /**
- * What programs are written against: the types where users begin, and all that can be reached from them by what is public. None of it may
- * ever go, and no type of the engine is among it.
+ * Checks the public API: the entry points and all types that are reachable from their public signatures. No part of it
+ * may be removed, and it must not expose an engine type.
  *
- * <p>With {@code -Duitto.write-docs=true} the list is written anew, for what has come.
+ * <p>Run with {@code -Duitto.write-docs=true} to regenerate the list after additions to the API.
  */
-class UsersSideTest {
-    private static final Path LIST = Path.of("src/test/resources/org/uitto/users-side.txt");
+class PublicApiTest {
+    private static final Path API_LIST = Path.of("src/test/resources/org/uitto/users-side.txt");
 
-    /** Where users begin. A name that ends with a dot is a package. */
-    private static final List<String> DOORS = List.of(
+    /** The entry points of the public API. A name that ends with a dot is a package. */
+    private static final List<String> ENTRY_POINTS = List.of(
             "org.uitto.Raft",
             "org.uitto.ReplicatedActor",
             "org.uitto.InvalidSettings",
@@ -91,7 +91,7 @@ class UsersSideTest {
             "org.uitto.loop.EventLoopExecutor",
             "org.uitto.tls.NodeKeys");
 
-    private static final List<String> ENGINE = List.of(
+    private static final List<String> ENGINE_PACKAGES = List.of(
             "org.uitto.core.",
             "org.uitto.node.",
             "org.uitto.wire.",
@@ -100,28 +100,29 @@ class UsersSideTest {
             "org.uitto.settings.",
             "org.uitto.log.store.");
 
-    private static final JavaClasses ALL =
+    private static final JavaClasses ALL_CLASSES =
             new ClassFileImporter().withImportOption(new DoNotIncludeTests()).importPackages("org.uitto");
 
-    private static final Set<JavaClass> TYPES = reached();
+    private static final Set<JavaClass> API_TYPES = reachableTypes();
 
-    private static Set<JavaClass> reached() {
+    private static Set<JavaClass> reachableTypes() {
         Set<JavaClass> reached = new TreeSet<>((one, other) -> one.getName().compareTo(other.getName()));
         Deque<JavaClass> next = new ArrayDeque<>();
-        ALL.stream()
-                .filter(type -> isVisible(type.getModifiers()) && DOORS.stream().anyMatch(door -> isBehind(door, type)))
+        ALL_CLASSES.stream()
+                .filter(type -> isVisible(type.getModifiers())
+                        && ENTRY_POINTS.stream().anyMatch(entryPoint -> matchesEntryPoint(entryPoint, type)))
                 .forEach(next::add);
         while (!next.isEmpty()) {
             JavaClass type = next.remove();
             if (type.getPackageName().startsWith("org.uitto") && reached.add(type)) {
-                next.addAll(named(type));
+                next.addAll(referencedTypes(type));
             }
         }
         return reached;
     }
 
-    /** The public types of which {@code module} makes its Javadoc, by its {@code pom.xml}. */
-    private static Set<String> documented(String module) throws Exception {
+    /** Returns the public types that the {@code pom.xml} of {@code module} includes in its Javadoc. */
+    private static Set<String> documentedTypes(String module) throws Exception {
         Document pom = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(Path.of("..", module, "pom.xml").toFile());
@@ -133,7 +134,8 @@ class UsersSideTest {
                     .filter(file -> includes.stream().anyMatch(pattern -> pattern.matches(file)))
                     .filter(file -> excludes.stream().noneMatch(pattern -> pattern.matches(file)))
                     .map(file -> file.toString().replace(".java", "").replace(File.separatorChar, '.'))
-                    .filter(name -> ALL.contain(name) && isVisible(ALL.get(name).getModifiers()))
+                    .filter(name -> ALL_CLASSES.contain(name)
+                            && isVisible(ALL_CLASSES.get(name).getModifiers()))
                     .collect(Collectors.toCollection(TreeSet::new));
         }
     }
@@ -145,32 +147,35 @@ class UsersSideTest {
                 .toList();
     }
 
-    private static boolean isBehind(String door, JavaClass type) {
-        return door.endsWith(".")
-                ? type.getName().startsWith(door)
-                : type.getName().equals(door);
+    private static boolean matchesEntryPoint(String entryPoint, JavaClass type) {
+        return entryPoint.endsWith(".")
+                ? type.getName().startsWith(entryPoint)
+                : type.getName().equals(entryPoint);
     }
 
     private static boolean isVisible(Set<JavaModifier> modifiers) {
         return modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED);
     }
 
-    /** What a program that knows {@code type} can come to by it. */
-    private static Set<JavaClass> named(JavaClass type) {
-        Stream<JavaType> above =
+    /** Returns the visible types in the supertypes and member signatures of {@code type}. */
+    private static Set<JavaClass> referencedTypes(JavaClass type) {
+        Stream<JavaType> supertypes =
                 Stream.concat(type.getSuperclass().stream().map(JavaType.class::cast), type.getInterfaces().stream());
         Stream<JavaType> inMembers = members(type)
                 .flatMap(member -> member instanceof JavaCodeUnit unit
                         ? Stream.concat(Stream.of(unit.getReturnType()), unit.getParameterTypes().stream())
                         : Stream.of(member.getOwner()));
-        return Stream.concat(above, inMembers)
+        return Stream.concat(supertypes, inMembers)
                 .flatMap(each -> each.getAllInvolvedRawTypes().stream())
                 .map(JavaClass::getBaseComponentType)
                 .filter(each -> isVisible(each.getModifiers()))
                 .collect(Collectors.toSet());
     }
 
-    /** What is deprecated stays, but leads nobody on. */
+    /**
+     * Returns the members whose signatures extend the API. Deprecated members must be kept, but their types are not
+     * followed.
+     */
     private static Stream<JavaMember> members(JavaClass type) {
         return type.getMembers().stream()
                 .filter(member -> isVisible(member.getModifiers())
@@ -179,41 +184,41 @@ class UsersSideTest {
                         && !member.isAnnotatedWith(InternalApi.class));
     }
 
-    private static Set<String> lines(Collection<JavaClass> types) {
-        Set<String> lines = new TreeSet<>();
+    private static Set<String> signatures(Collection<JavaClass> types) {
+        Set<String> signatures = new TreeSet<>();
         for (JavaClass type : types) {
-            lines.add(type.getName());
+            signatures.add(type.getName());
             type.getMembers().stream()
                     .filter(member -> isVisible(member.getModifiers())
                             && !member.getModifiers().contains(JavaModifier.SYNTHETIC)
                             && !member.isAnnotatedWith(InternalApi.class))
-                    .forEach(member -> lines.add(member.getFullName() + " "
+                    .forEach(member -> signatures.add(member.getFullName() + " "
                             + (member instanceof JavaCodeUnit unit
                                     ? unit.getRawReturnType().getName()
                                     : "")));
         }
-        return lines.stream().map(String::strip).collect(Collectors.toCollection(TreeSet::new));
+        return signatures.stream().map(String::strip).collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Test
-    void nothingOfItIsGone() throws IOException {
-        Set<String> present = lines(TYPES);
+    void nothingIsRemovedFromThePublicApi() throws IOException {
+        Set<String> present = signatures(API_TYPES);
         if (Boolean.getBoolean("uitto.write-docs")) {
-            Files.writeString(LIST, String.join("\n", present) + "\n", StandardCharsets.UTF_8);
+            Files.writeString(API_LIST, String.join("\n", present) + "\n", StandardCharsets.UTF_8);
         }
-        Set<String> gone = new TreeSet<>(Files.readAllLines(LIST, StandardCharsets.UTF_8));
-        gone.removeAll(present);
-        assertEquals(Set.of(), gone, "programs are written against these: deprecate them, and keep them");
+        Set<String> removed = new TreeSet<>(Files.readAllLines(API_LIST, StandardCharsets.UTF_8));
+        removed.removeAll(present);
+        assertEquals(Set.of(), removed, "these were removed from the public API: restore and deprecate them");
     }
 
     @Test
-    void noTypeOfTheEngineIsAmongIt() {
+    void thePublicApiExposesNoEngineType() {
         assertEquals(
                 List.of(),
-                TYPES.stream()
+                API_TYPES.stream()
                         .map(JavaClass::getName)
-                        .filter(name ->
-                                name.contains(".internal.") || ENGINE.stream().anyMatch(name::startsWith))
+                        .filter(name -> name.contains(".internal.")
+                                || ENGINE_PACKAGES.stream().anyMatch(name::startsWith))
                         .toList());
     }
 
@@ -223,11 +228,11 @@ class UsersSideTest {
         String settings = Files.readString(Path.of("src/main/resources/reference.conf"))
                 + Files.readString(Path.of("../persistence/src/main/resources/reference.conf"));
 
-        List<String> unmarked = ALL.stream()
+        List<String> unmarked = ALL_CLASSES.stream()
                 .filter(type -> type.isTopLevelClass()
                         && type.getModifiers().contains(JavaModifier.PUBLIC)
                         && !type.getName().contains(".internal.")
-                        && !TYPES.contains(type)
+                        && !API_TYPES.contains(type)
                         && !type.isAssignableTo(Exception.class)
                         && !type.isEquivalentTo(DamagedSnapshot.class)
                         && !type.isAnnotatedWith(Deprecated.class)
@@ -241,16 +246,16 @@ class UsersSideTest {
     }
 
     @Test
-    void theJavadocIsMadeOfItAlone() throws Exception {
-        Set<String> documented = documented("persistence");
-        documented.addAll(documented("runtime"));
+    void theJavadocCoversExactlyThePublicApi() throws Exception {
+        Set<String> documentedTypes = documentedTypes("persistence");
+        documentedTypes.addAll(documentedTypes("runtime"));
 
         assertEquals(
-                TYPES.stream()
+                API_TYPES.stream()
                         .filter(JavaClass::isTopLevelClass)
                         .map(JavaClass::getName)
                         .collect(Collectors.toCollection(TreeSet::new)),
-                documented,
-                "sourceFileIncludes in the modules' pom.xml");
+                documentedTypes,
+                "sourceFileIncludes in the modules' pom.xml must list exactly the public API");
     }
 }

@@ -14,7 +14,7 @@ import org.uitto.role.GroupStatus;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /** Detects when the replica from which a node serves clients has halted. */
-public final class ReplicaWatch {
+public final class ReplicaHaltDetector {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** The time for which a replica may stay halted, since it restarts by itself after a transient fault. */
@@ -33,7 +33,7 @@ public final class ReplicaWatch {
      * @param status queries the replica's status
      * @param caughtUp completes when the node is ready
      */
-    public ReplicaWatch(
+    public ReplicaHaltDetector(
             ActorSystem<?> system, Supplier<CompletionStage<ReplicaStatus>> status, CompletionStage<?> caughtUp) {
         this.caughtUp = caughtUp.toCompletableFuture();
         halted().thenRun(system.scheduler()
@@ -50,12 +50,12 @@ public final class ReplicaWatch {
      * @param listening completes when the node is listening for clients
      * @param probe queries the groups; the node is ready once this succeeds too
      */
-    public static ReplicaWatch of(
+    public static ReplicaHaltDetector of(
             ActorSystem<?> system,
             List<String> groups,
             CompletionStage<?> listening,
             Supplier<CompletionStage<?>> probe) {
-        return new ReplicaWatch(
+        return new ReplicaHaltDetector(
                 system,
                 () -> Raft.get(system)
                         .operations()

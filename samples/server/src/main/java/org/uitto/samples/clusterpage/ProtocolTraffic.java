@@ -19,7 +19,7 @@ import org.uitto.log.LogPosition;
  * Aggregates the protocol messages of one group between two polls. Its size depends only on the number of peers and
  * message types. Thread-safe.
  */
-final class Traffic implements Consumer<ProtocolEvent> {
+final class ProtocolTraffic implements Consumer<ProtocolEvent> {
     private static final int MAX_KINDS = 256;
     private static final int MAX_TERM_ENDS = 32;
 
@@ -37,7 +37,7 @@ final class Traffic implements Consumer<ProtocolEvent> {
     private @Nullable LogMoved log;
     private boolean logHasMoved;
 
-    Traffic(String group) {
+    ProtocolTraffic(String group) {
         this.group = group;
     }
 

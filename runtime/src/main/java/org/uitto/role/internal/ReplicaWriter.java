@@ -17,7 +17,7 @@ import org.uitto.log.store.LogNotice.Persisted;
  * Applies one replica's writes: immediately to the in-memory log, and asynchronously to the disk. Writes are numbered
  * so that messages can wait for a write to become durable. Not thread-safe.
  */
-final class Writes implements LogMutation.Handler {
+final class ReplicaWriter implements LogMutation.Handler {
     /** Receives the effects of a write. */
     interface Listener {
         /** Persists {@code mutations} after all earlier writes. */
@@ -38,7 +38,7 @@ final class Writes implements LogMutation.Handler {
     private long lastTermWrite;
 
     /** Creates the writer for {@code log}, all of which is durable. */
-    Writes(LogWindow log, PeerIncarnations storages, Listener listener) {
+    ReplicaWriter(LogWindow log, PeerIncarnations storages, Listener listener) {
         this.log = log;
         this.storages = storages;
         this.listener = listener;

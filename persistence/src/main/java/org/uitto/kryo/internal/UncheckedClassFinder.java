@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the collections in a field, or the outermost position. Once a class is checked, a scan allocates little, and skips whatever the
  * declarations prove to hold nothing new. Not thread-safe.
  */
-public final class ValueSites {
+public final class UncheckedClassFinder {
     /** The number of objects of a class that are checked at each site. Empty collections and default values do not count. */
     private static final int CHECKS_PER_CLASS = 4;
 
@@ -53,7 +53,7 @@ public final class ValueSites {
      * @param isOpaque whether a class has a hand-written serializer, so that its fields are not what is serialized
      * @param maxDepth the depth limit of the serializer
      */
-    public ValueSites(Predicate<Class<?>> isOpaque, int maxDepth) {
+    public UncheckedClassFinder(Predicate<Class<?>> isOpaque, int maxDepth) {
         this.isOpaque = isOpaque;
         this.maxDepth = Math.min(maxDepth, MAX_DEPTH) - DEPTH_MARGIN;
     }
@@ -183,7 +183,7 @@ public final class ValueSites {
 
     /** Returns whether there are any items. */
     private boolean visitContents(Entry entry, Object value, int depth) {
-        Contents contents = Contents.of(value);
+        ContainerView contents = ContainerView.of(value);
         if (contents == null) {
             return false;
         }
@@ -214,7 +214,7 @@ public final class ValueSites {
     }
 
     private static boolean isDefault(Object value) {
-        Contents contents = Contents.of(value);
+        ContainerView contents = ContainerView.of(value);
         return contents != null
                 ? !contents.items().iterator().hasNext()
                 : value.equals(false) || (value instanceof Number number && number.doubleValue() == 0);
@@ -231,7 +231,7 @@ public final class ValueSites {
 
     private Entry newEntry(Site site, Object value) {
         Class<?> type = value.getClass();
-        Contents contents = Contents.of(value);
+        ContainerView contents = ContainerView.of(value);
         boolean isInternal = ValueDiff.pathOf(value) != null
                 || value instanceof Enum
                 || LibraryType.of(type) != null
@@ -254,7 +254,7 @@ public final class ValueSites {
                 || value instanceof SortedMap
                 || value instanceof SortedSet
                 || value instanceof Queue;
-        boolean hasFlatItems = Arrays.stream(arguments).allMatch(ValueSites::isFlat);
+        boolean hasFlatItems = Arrays.stream(arguments).allMatch(UncheckedClassFinder::isFlat);
         return new Entry(type, fields, parts, hasFlatItems && !isSorted && fields.length == 0, hasFlatItems);
     }
 

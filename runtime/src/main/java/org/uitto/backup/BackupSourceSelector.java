@@ -9,8 +9,8 @@ import org.uitto.log.GroupId;
  * Selects the replicas that a backup may copy from. A node that is left over from another history of the group may have a longer log than any
  * current one. Histories are told apart by the storages in their configurations, which a restore, a recovery and a fresh start all replace.
  */
-final class CurrentHistory {
-    private CurrentHistory() {}
+final class BackupSourceSelector {
+    private BackupSourceSelector() {}
 
     /**
      * Returns the replicas in the history of the leader. Without a reply from a leader, returns all of them if they are in one history, and

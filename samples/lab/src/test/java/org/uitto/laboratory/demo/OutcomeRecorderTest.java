@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
-class TallyTest {
-    private final Tally tally = new Tally();
+class OutcomeRecorderTest {
+    private final OutcomeRecorder tally = new OutcomeRecorder();
 
     @Test
     void distinguishesDefiniteFailuresFromUnknownOutcomes() {
@@ -22,7 +22,7 @@ class TallyTest {
         tally.onFailure(0, new ReplicationException.NotLeader(""));
         tally.onFailure(0, new ReplicationException.Overloaded(""));
 
-        assertEquals(new Tally.Counts(1, 2, 2), tally.counts());
+        assertEquals(new OutcomeRecorder.Counts(1, 2, 2), tally.counts());
         assertEquals(Optional.empty(), tally.contradiction());
     }
 

@@ -11,7 +11,7 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
 /** Records the outcome of each increment and the duration of each failover. Thread-safe. */
-final class Tally implements ClosedLoop.Listener<Counter.Value> {
+final class OutcomeRecorder implements ClosedLoop.Listener<Counter.Value> {
     /** The number of increments by outcome. */
     record Counts(long acknowledged, long unknown, long withoutEffect) {
         long total() {

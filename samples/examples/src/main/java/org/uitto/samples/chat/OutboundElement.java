@@ -3,13 +3,13 @@ package org.uitto.samples.chat;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 
 /** An element of the outbound stream to a browser. */
-sealed interface Outgoing extends NoSerializationVerificationNeeded {
+sealed interface OutboundElement extends NoSerializationVerificationNeeded {
     /** A message, as JSON. */
-    record Text(String json) implements Outgoing {}
+    record Text(String json) implements OutboundElement {}
 
     /** Closes the connection normally (code 1000) after the preceding messages. */
-    record End() implements Outgoing {}
+    record End() implements OutboundElement {}
 
     /** Aborts the connection (code 1011) because the browser has stopped reading. */
-    record Abort(String reason) implements Outgoing {}
+    record Abort(String reason) implements OutboundElement {}
 }

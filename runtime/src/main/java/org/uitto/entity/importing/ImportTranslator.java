@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.pekko.persistence.journal.Tagged;
 
 /** Applies the typed adapters and the translations of an import, and detects an adapter that the user did not pass. Thread-safe. */
-final class Translator {
+final class ImportTranslator {
     private static final String PASS_ADAPTER =
             "If the old behavior has an eventAdapter(), pass it to withEventAdapter.";
 
@@ -15,7 +15,7 @@ final class Translator {
     /** Whether a classic adapter or a translation may already do what a manifest calls for. */
     private final boolean mayBeAdapted;
 
-    Translator(ImportPlan plan, SourceJournal journal, ImportProgress progress) {
+    ImportTranslator(ImportPlan plan, SourceJournal journal, ImportProgress progress) {
         this.plan = plan;
         this.progress = progress;
         this.mayBeAdapted = plan.translation != null || journal.hasClassicAdapters();

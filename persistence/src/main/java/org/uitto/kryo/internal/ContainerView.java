@@ -27,25 +27,25 @@ import org.jspecify.annotations.Nullable;
  * @param isHashed whether elements or keys are found by {@code hashCode} and {@code equals}
  * @param comparator the comparator of a sorted container; null if it has none or uses the natural order
  */
-public record Contents(
+public record ContainerView(
         Iterable<?> items,
         boolean isMap,
         boolean isOrdered,
         boolean isHashed,
         @Nullable Object comparator) {
     /** Returns the view of {@code value}, or null if it is not a container. */
-    public static @Nullable Contents of(Object value) {
+    public static @Nullable ContainerView of(Object value) {
         LibraryType library = LibraryType.of(value.getClass());
         if (library != null) {
             return library.contents(value);
         } else if (value instanceof List<?> list) {
             return sequence(list);
         } else if (value instanceof Map<?, ?> map) {
-            return new Contents(
+            return new ContainerView(
                     map.entrySet(), true, isOrdered(map.entrySet()), !(map instanceof SortedMap), comparatorOf(map));
         } else if (value instanceof Collection<?> collection) {
             boolean isHashed = collection instanceof Set && !(collection instanceof SortedSet);
-            return new Contents(collection, false, isOrdered(collection), isHashed, comparatorOf(collection));
+            return new ContainerView(collection, false, isOrdered(collection), isHashed, comparatorOf(collection));
         } else if (value instanceof Object[] array) {
             return sequence(Arrays.asList(array));
         } else if (value instanceof Optional<?> optional) {
@@ -87,8 +87,8 @@ public record Contents(
         return list;
     }
 
-    private static Contents sequence(Iterable<?> items) {
-        return new Contents(items, false, true, false, null);
+    private static ContainerView sequence(Iterable<?> items) {
+        return new ContainerView(items, false, true, false, null);
     }
 
     private static boolean isOrdered(Collection<?> collection) {

@@ -15,8 +15,8 @@ import org.uitto.concurrent.internal.Stages;
 import scala.reflect.ClassTag;
 
 /** Look-ups and failure handling that the old journal and the old snapshot store share. */
-final class Plugins {
-    private Plugins() {}
+final class SourcePlugins {
+    private SourcePlugins() {}
 
     /** Returns whether {@code path} is a valid path with a value. */
     static boolean isConfigured(Config config, String path) {

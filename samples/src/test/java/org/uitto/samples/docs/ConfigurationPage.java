@@ -27,7 +27,7 @@ final class ConfigurationPage {
             the valid values.
 
             - **Unknown settings** under `uitto` are ignored, with a warning that suggests the closest name. If the name looks like a misspelled
-              data directory, startup fails, unless the directory that would be used instead already contains data.
+              setting for a data directory, startup fails. It succeeds only if the directory that the node falls back to already contains data.
             - **Sizes and durations** should have a unit, such as `32 MiB` or `30 s`. A bare number means bytes or milliseconds, and is rejected
               if it is far from the default.
             - **Paths** are used literally: `~` and a quoted `$HOME` are not expanded. Such a path, or one with control characters, is probably a mistake

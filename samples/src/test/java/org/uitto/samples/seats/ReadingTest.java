@@ -174,7 +174,7 @@ class ReadingTest {
                 .statusCode();
     }
 
-    /** In how many actors the stock is kept; it stays so for ever, since each has its part of the data. */
+    /** The number of partitions. It must never change, because it determines which actor stores an article. */
     private static final int PARTS = 4;
 
     private static String partOf(String article) {

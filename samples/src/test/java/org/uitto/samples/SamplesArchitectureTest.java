@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -18,9 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules for the packages and resources of all modules below {@code samples}. */
 class SamplesArchitectureTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new DoNotIncludeTests())
-            .importPackages("org.uitto.samples", "org.uitto.tools", "org.uitto.laboratory");
+    private static final JavaClasses CLASSES = ArchConfiguration.withThreadLocalScope(configuration -> {
+        configuration.setResolveMissingDependenciesFromClassPath(
+                false); // The rules need only names, and resolving is slow.
+        return new ClassFileImporter()
+                .withImportOption(new DoNotIncludeTests())
+                .importPackages("org.uitto.samples", "org.uitto.tools", "org.uitto.laboratory");
+    });
 
     @Test
     void packagesHaveNoCycles() {

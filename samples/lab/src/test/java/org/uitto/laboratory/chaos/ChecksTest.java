@@ -92,7 +92,8 @@ class ChecksTest {
         ok(20, Verb.GET, "log0.0", "", found("a;b;b;"));
 
         assertEquals(
-                "log0.0 has twice b;", Checks.noAcknowledgedWriteIsLost(store).detail());
+                "log0.0 has a duplicate of b;",
+                Checks.noAcknowledgedWriteIsLost(store).detail());
     }
 
     @Test

@@ -37,6 +37,7 @@ public final class KryoCodec implements Extension {
     private final ExtendedActorSystem system;
     private final KryoLimits limits;
     private final RegistrationTable table;
+    private final boolean writesHashCodes;
     private final RegistrationHints hints;
     private final KryoFailures failures;
     private final KryoContextPool pool;
@@ -54,6 +55,9 @@ public final class KryoCodec implements Extension {
         RegistrationTableBuilder builder = new RegistrationTableBuilder(system, limits);
         new ConfiguredRegistrations(classLoader, builder).register(config);
         this.table = builder.build();
+        this.writesHashCodes = table.all().stream()
+                .anyMatch(type -> type.serializerFactory() instanceof RegisteredLibrarySerializer.Factory factory
+                        && factory.library().form().isHashed());
         this.schemaPolicy = new MessageSchemaPolicy(config);
         this.purpose = new SerializationPurpose(system);
         this.schemas = new SchemaRegistry(table);
@@ -120,6 +124,11 @@ public final class KryoCodec implements Extension {
     /** Returns the size limit of every message. */
     SizeLimit sizeLimit() {
         return new SizeLimit(limits.maxMessageBytes(), "uitto.kryo.limits.max-message-bytes");
+    }
+
+    /** Returns whether serialized values may contain hash codes, which can differ between JVMs. */
+    boolean writesHashCodes() {
+        return writesHashCodes;
     }
 
     KryoFailures failures() {

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.ClassFields;
 import org.uitto.kryo.internal.ContainerView;
 import org.uitto.kryo.internal.HashCodes;
@@ -20,10 +21,10 @@ import scala.collection.mutable.ListBuffer;
 /**
  * Serializes a {@link LibraryType} to which the application has given an id, as versions 0.1 and 0.2 required. One per Kryo instance.
  *
- * <p>Those versions wrote the internal fields. That format is still read, and still written for every value for which it works, so
- * that their nodes can read it. Any other value is written by {@link LibrarySerializer}: a list longer than the depth limit, a
- * collection with unregistered nodes, a hash table whose hash codes differ between JVMs. The choice depends on the value alone, so
- * all replicas write the same bytes.
+ * <p>Those versions wrote the internal fields. That format is still written for every value for which they could write
+ * it, so that their nodes can read it; hash tables are rebuilt when they are read. Any other value is written by {@link
+ * LibrarySerializer}: a list longer than the depth limit, or a collection with unregistered nodes. So is, for a
+ * {@linkplain CanonicalForm checksum}, a hash table whose hash codes differ between JVMs.
  */
 final class RegisteredLibrarySerializer extends Serializer<Object> {
     /** The serializer factory of a registration that this class handles. */
@@ -110,7 +111,9 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
     }
 
     private void writeFields(Kryo kryo, Output output, Object value) {
-        if (byFields == null || !canWriteFields || !HashCodes.areStable(library.contents(value))) {
+        if (byFields == null
+                || !canWriteFields
+                || (CanonicalForm.isActive() && !HashCodes.areStable(library.contents(value)))) {
             throw new KryoException("A " + value.getClass().getName() + " cannot be serialized field by field.");
         }
         boolean wasWithin = progress.isWithinFields;

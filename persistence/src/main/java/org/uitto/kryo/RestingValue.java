@@ -8,6 +8,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.io.GuardedInput;
 
 /**
@@ -69,8 +70,18 @@ public final class RestingValue {
 
     /** Writes this value as a part of the object that {@code kryo} is writing. For custom serializers. */
     public void write(Kryo kryo, Output output) {
-        ((UittoKryo) kryo).collector().collect(shapes);
-        output.writeBytes(bytes);
+        UittoKryo own = (UittoKryo) kryo;
+        KryoCodec codec = own.codec();
+        if (codec != null && codec.writesHashCodes() && CanonicalForm.isActive()) {
+            try {
+                write(kryo, output, codec.wake(this));
+            } catch (KryoSerializationException e) {
+                throw new KryoException(e);
+            }
+        } else {
+            own.collector().collect(shapes);
+            output.writeBytes(bytes);
+        }
     }
 
     /** Writes an ordinary {@code value} in the format of {@link #write(Kryo, Output)}. */

@@ -75,6 +75,11 @@ public record LibraryType(
         public boolean isMap() {
             return isMap;
         }
+
+        /** Returns whether the items are found by their hash codes. */
+        public boolean isHashed() {
+            return isHashed;
+        }
     }
 
     /** The input of a {@link Factory}. The loader finds the classes of the library. */

@@ -2,9 +2,15 @@ package org.uitto.samples.values;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.Serializer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashBiMap;
@@ -28,6 +34,7 @@ import com.google.common.collect.Table;
 import com.typesafe.config.ConfigFactory;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -59,6 +66,8 @@ import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.LibraryType;
 import org.uitto.kryo.internal.RoundTripRules;
 import scala.collection.IterableOnce;
@@ -78,13 +87,30 @@ final class LibraryCollectionsTest {
 
     record Holder(Object value) {}
 
+    /** Holds a value in serialized form, as the state of an entity type does. */
+    @DefaultSerializer(Passivated.ValueSerializer.class)
+    record Passivated(RestingValue value) {
+        public static final class ValueSerializer extends Serializer<Passivated> {
+            @Override
+            public void write(Kryo kryo, Output output, Passivated passivated) {
+                passivated.value().write(kryo, output);
+            }
+
+            @Override
+            public Passivated read(Kryo kryo, Input input, Class<? extends Passivated> type) {
+                return new Passivated(RestingValue.read(kryo, input));
+            }
+        }
+    }
+
     static final class Bean {
         Object value = "";
     }
 
     private static final String OWN = """
-            uitto.kryo.registrations { "%s" = 5000, "%s" = 5001, "%s" = 5002 }
-            """.formatted(Size.class.getName(), Holder.class.getName(), Bean.class.getName());
+            uitto.kryo.registrations { "%s" = 5000, "%s" = 5001, "%s" = 5002, "%s" = 5003 }
+            """.formatted(
+                    Size.class.getName(), Holder.class.getName(), Bean.class.getName(), Passivated.class.getName());
 
     /** The lines that version 0.2 asked for, and two that it refused or that lost data. */
     private static final String LIBRARIES = """
@@ -176,14 +202,24 @@ final class LibraryCollectionsTest {
     }
 
     @Test
-    void aRegisteredMapWithEnumKeysIsWrittenWithoutHashCodes() throws Exception {
+    void aRegisteredMapWithEnumKeysHasTheFormatOfVersion02ExceptInAChecksum() throws Exception {
         Map<Size, Integer> entries = Map.of(Size.S, 1, Size.M, 2, Size.XL, 3);
         for (Object map : List.of(
                 scala.collection.immutable.HashMap.from(CollectionConverters.asScala(entries)),
                 io.vavr.collection.HashMap.ofAll(entries))) {
+            KryoCodec codec = KryoCodec.get(REGISTERED);
+            Holder holder = new Holder(map);
+            byte[] withoutHashCodes = KryoCodec.get(PLAIN).toBytes(holder);
+            Passivated passivated = new Passivated(codec.rest(holder));
+
+            assertEquals(map instanceof io.vavr.collection.Map ? 6008 : 6000, codec.idOf(map));
+            assertFalse(Arrays.equals(withoutHashCodes, codec.toBytes(holder)));
+            assertEquals(holder, copy(REGISTERED, holder));
+            assertArrayEquals(withoutHashCodes, CanonicalForm.of(() -> codec.toBytes(holder)));
             assertArrayEquals(
-                    KryoCodec.get(PLAIN).toBytes(new Holder(map)),
-                    KryoCodec.get(REGISTERED).toBytes(new Holder(map)));
+                    KryoCodec.get(PLAIN)
+                            .toBytes(new Passivated(KryoCodec.get(PLAIN).rest(holder))),
+                    CanonicalForm.of(() -> codec.toBytes(passivated)));
         }
     }
 

@@ -9,6 +9,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
+import org.uitto.kryo.internal.CanonicalForm;
 
 /**
  * An output that checksums and discards the written bytes, so that it works for a state of any size. Not thread-safe.
@@ -32,10 +33,12 @@ public final class ChecksumOutput extends Output {
         ChecksumOutput output = new ChecksumOutput();
         output.writeBytes(head);
         if (serializer instanceof KryoSerializer) {
-            KryoCodec.get(system).write(state, output);
-        } else {
-            output.writeBytes(ValueCodec.toBinary(system, serializer, state));
+            return CanonicalForm.of(() -> {
+                KryoCodec.get(system).write(state, output);
+                return output.checksum();
+            });
         }
+        output.writeBytes(ValueCodec.toBinary(system, serializer, state));
         return output.checksum();
     }
 

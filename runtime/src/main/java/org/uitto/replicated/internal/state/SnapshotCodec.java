@@ -12,6 +12,7 @@ import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.store.SnapshotBytes;
@@ -67,7 +68,7 @@ public final class SnapshotCodec {
      */
     String checksum(Content content) throws CodecException {
         SnapshotChecksum sum = new SnapshotChecksum();
-        codec.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers()));
+        CanonicalForm.of(() -> codec.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers())));
         return String.format(Locale.ROOT, "%08x", sum.checksumWithPrefix(header(content, sum.lengthBytes())));
     }
 

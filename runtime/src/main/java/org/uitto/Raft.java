@@ -14,9 +14,11 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.access.Connections;
+import org.uitto.access.InboundConnections;
 import org.uitto.concurrent.internal.Stages;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
@@ -64,6 +66,7 @@ public final class Raft implements Extension {
         this.system = system;
         this.settings = UittoSettings.of(system);
         StartupCheck.run(system, settings);
+        InboundConnections.of(Adapter.toClassic(system));
         this.criticalActors = new CriticalActorWatcher(system, settings.node().isPresent());
         criticalActors.add(LargeMessages.get(system).hub());
         if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {

@@ -14,7 +14,7 @@ public final class InboundConnections implements Extension {
         this.open = open;
     }
 
-    /** Returns the inbound connections of {@code system}. */
+    /** Returns the inbound connections of {@code system}, and limits them from now on. */
     public static InboundConnections of(ActorSystem system) {
         return InboundLimits.ID.get(system);
     }

@@ -3,9 +3,13 @@ package org.uitto.access;
 import com.typesafe.config.Config;
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.tcp.ArteryTcpTransport;
@@ -16,14 +20,13 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 
 /**
- * Applies the limits of {@code uitto.remoting} to inbound remoting connections. Loaded with each actor system.
+ * Applies the limits of {@code uitto.remoting} to inbound remoting connections, in actor systems that use Uitto.
  *
  * <p>Pekko accepts every connection and waits indefinitely for its first message. It keeps the flow that handles a
  * connection in a private field; this extension puts a {@link ConnectionLimiter} in front of that flow. If a Pekko
  * version lacks the field, the system runs without limits and logs a warning.
  */
-final class InboundLimits extends AbstractExtensionId<InboundConnections> implements ExtensionIdProvider {
-    /** The canonical instance. Pekko creates others and calls {@link #lookup} on them. */
+final class InboundLimits extends AbstractExtensionId<InboundConnections> {
     static final InboundLimits ID = new InboundLimits();
 
     private static final String FIELD = "inboundConnectionFlow";
@@ -31,9 +34,27 @@ final class InboundLimits extends AbstractExtensionId<InboundConnections> implem
     /** Pekko recreates the flow when the whole inbound stream fails, which is rare. */
     private static final Duration REINSTALL_INTERVAL = Duration.ofSeconds(10);
 
-    @Override
-    public InboundLimits lookup() {
-        return ID;
+    /**
+     * Loaded with every actor system. Applies the limits from the start if the settings name Uitto nodes; any other
+     * system gets them only when it first uses the {@code Raft} extension.
+     */
+    static final class Loader extends AbstractExtensionId<Extension> implements ExtensionIdProvider {
+        private static final List<Object> UNSET = List.of("", Map.of(), List.of());
+
+        @Override
+        public Loader lookup() {
+            return this;
+        }
+
+        @Override
+        public Extension createExtension(ExtendedActorSystem system) {
+            Config config = system.settings().config();
+            if (Stream.of("uitto.node", "uitto.members", "uitto.contact-points")
+                    .anyMatch(path -> config.hasPath(path) && !UNSET.contains(config.getAnyRef(path)))) {
+                ID.get(system);
+            }
+            return new Extension() {};
+        }
     }
 
     @Override

@@ -1,8 +1,11 @@
 package org.uitto.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +19,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.Counter;
@@ -114,6 +119,29 @@ class InboundLimitsTest {
             next.close();
             first.get(1).close();
             first.get(2).close();
+        }
+    }
+
+    @Test
+    void leavesAnActorSystemAloneUntilItUsesUitto() throws Exception {
+        Config settings = ConfigFactory.parseString("""
+                pekko.remote.artery.canonical.port = 0
+                uitto.remoting.first-message-within = 200 ms
+                """).withFallback(ConfigFactory.load("loopback"));
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "other", settings);
+        int port = system.address().getPort().orElseThrow();
+        try (Socket before = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            before.setSoTimeout(1_000);
+            assertTrue(staysOpen(before));
+            assertFalse(Adapter.toClassic(system).hasExtension(InboundLimits.ID));
+
+            Raft.get(system);
+
+            Socket after = new Socket(InetAddress.getLoopbackAddress(), port);
+            after.setSoTimeout(TIMEOUT_MILLIS);
+            assertIsClosed(after);
+        } finally {
+            system.terminate();
         }
     }
 

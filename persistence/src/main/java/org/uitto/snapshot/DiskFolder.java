@@ -1,25 +1,15 @@
 package org.uitto.snapshot;
 
 import java.io.EOFException;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.uitto.folder.FolderInUseException;
-import org.uitto.folder.FolderLock;
+import org.uitto.folder.LocalFolder;
 
 /** A {@link Folder} on a local POSIX file system. */
-final class DiskFolder implements Folder {
-    private final Path folder;
-    private final String setting;
-    private @Nullable FolderLock lock;
+final class DiskFolder extends LocalFolder implements Folder {
 
     DiskFolder(Path folder) throws IOException {
         this(folder, "uitto.snapshot-store.directory");
@@ -31,59 +21,25 @@ final class DiskFolder implements Folder {
      * @param setting the setting that names the folder, for messages
      */
     DiskFolder(Path folder, String setting) throws IOException {
-        this.folder = folder.toAbsolutePath().normalize();
-        this.setting = setting;
-        createDurably(this.folder);
-    }
-
-    private static void createDurably(Path folder) throws IOException {
-        Path parent = folder.getParent();
-        if (Files.isDirectory(folder) || parent == null) {
-            return;
-        }
-        createDurably(parent);
-        Files.createDirectories(folder);
-        forceFolder(parent);
-    }
-
-    private static void forceFolder(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        super(folder, setting);
     }
 
     @Override
-    public String path() {
-        return folder.toString();
+    public void lock() throws IOException {
+        lockAs("snapshot store", SnapshotRefusedException::new);
     }
 
     @Override
-    public synchronized void lock() throws IOException {
-        try {
-            lock = FolderLock.take(folder, setting);
-        } catch (FolderInUseException e) {
-            throw new SnapshotRefusedException(e.sentence("snapshot store", folder, setting));
-        }
-    }
-
-    @Override
-    public synchronized void checkHeld() throws IOException {
-        if (lock == null || !lock.isHeld()) {
+    public void checkHeld() throws IOException {
+        if (!isLockHeld()) {
             throw new IOException("another process has taken the folder over: stop one of the two");
-        }
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString()).toList();
         }
     }
 
     @Override
     public NewFile create(String name) throws IOException {
         FileChannel channel = FileChannel.open(
-                folder.resolve(name),
+                resolve(name),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE);
@@ -92,38 +48,7 @@ final class DiskFolder implements Folder {
 
     @Override
     public StoredFile open(String name) throws IOException {
-        return new ReadChannel(name, FileChannel.open(folder.resolve(name), StandardOpenOption.READ));
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        Files.deleteIfExists(folder.resolve(name));
-    }
-
-    @Override
-    public void force() throws IOException {
-        forceFolder(folder);
-    }
-
-    @Override
-    public long usableBytes() throws IOException {
-        // A FileStore is found by its mount point, which a process may not see. Unknown free space counts as unlimited.
-        File file = folder.toFile();
-        return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
-    }
-
-    @Override
-    public synchronized void close() throws IOException {
-        FolderLock held = lock;
-        lock = null;
-        if (held != null) {
-            held.close();
-        }
+        return new ReadChannel(name, FileChannel.open(resolve(name), StandardOpenOption.READ));
     }
 
     private record WrittenChannel(FileChannel channel) implements NewFile {

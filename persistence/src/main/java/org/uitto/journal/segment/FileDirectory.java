@@ -1,32 +1,22 @@
 package org.uitto.journal.segment;
 
 import java.io.EOFException;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.Nullable;
-import org.uitto.folder.FolderInUseException;
 import org.uitto.folder.FolderLock;
+import org.uitto.folder.LocalFolder;
 
 /** A {@link Directory} on a local POSIX file system. */
 @InternalApi
-public final class FileDirectory implements Directory {
+public final class FileDirectory extends LocalFolder implements Directory {
     static final String LOCK_FILE = FolderLock.FILE;
     /** New files are synced incrementally, so that the log's own fsync never queues behind a whole segment of zeros. */
     private static final int FORCE_EVERY_BYTES = 1 << 20;
-
-    private final Path folder;
-    private final String setting;
-    private @Nullable FolderLock lock;
 
     /** Creates the folder and its parents if they are missing. */
     public FileDirectory(Path folder) throws IOException {
@@ -39,52 +29,18 @@ public final class FileDirectory implements Directory {
      * @param setting the setting that names the folder, for messages
      */
     public FileDirectory(Path folder, String setting) throws IOException {
-        this.folder = folder.toAbsolutePath().normalize();
-        this.setting = setting;
-        createDurably(this.folder);
-    }
-
-    private static void createDurably(Path folder) throws IOException {
-        Path parent = folder.getParent();
-        if (Files.isDirectory(folder) || parent == null) {
-            return;
-        }
-        createDurably(parent);
-        Files.createDirectories(folder);
-        forceFolder(parent);
-    }
-
-    private static void forceFolder(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        super(folder, setting);
     }
 
     @Override
-    public String path() {
-        return folder.toString();
-    }
-
-    @Override
-    public synchronized void lock() throws IOException {
-        try {
-            lock = FolderLock.take(folder, setting);
-        } catch (FolderInUseException e) {
-            throw new JournalRefusedException(e.sentence("journal", folder, setting));
-        }
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString()).toList();
-        }
+    public void lock() throws IOException {
+        lockAs("journal", JournalRefusedException::new);
     }
 
     @Override
     public DataFile create(String name, long sizeBytes, BooleanSupplier hurry) throws IOException {
         FileChannel channel = FileChannel.open(
-                folder.resolve(name),
+                resolve(name),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.READ,
@@ -121,38 +77,7 @@ public final class FileDirectory implements Directory {
     @Override
     public DataFile open(String name) throws IOException {
         return new ChannelFile(
-                name, FileChannel.open(folder.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        Files.deleteIfExists(folder.resolve(name));
-    }
-
-    @Override
-    public void force() throws IOException {
-        forceFolder(folder);
-    }
-
-    @Override
-    public long usableBytes() throws IOException {
-        // A FileStore is found by its mount point, which a process may not see. Unknown free space counts as unlimited.
-        File file = folder.toFile();
-        return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
-    }
-
-    @Override
-    public synchronized void close() throws IOException {
-        FolderLock held = lock;
-        lock = null;
-        if (held != null) {
-            held.close();
-        }
+                name, FileChannel.open(resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
     record ChannelFile(String name, FileChannel channel) implements DataFile {

@@ -18,6 +18,9 @@ import org.uitto.log.NodeId;
 /**
  * Assigns a leader to each group so that all nodes lead about equally many, with as few leadership transfers as
  * possible. Single use.
+ *
+ * <p>It plans once, from the status of all nodes. Nodes without that view could not agree on its result, so the
+ * continuous placement on each node is a different algorithm, {@code LeaderPlacement}.
  */
 final class LeaderPlanner {
     private final SortedMap<GroupId, GroupPlacement> placements;

@@ -8,6 +8,10 @@ import org.uitto.testkit.internal.support.InjectedBug;
  * One run of the Raft simulation: replicas on one, three or five nodes, with clients and a period of faults. After the
  * faults are healed, the group must converge to one leader and equal replicas, and serve its clients. The run is
  * deterministic: the same seed gives the same run on every machine.
+ *
+ * <p>This driver is separate from {@link TestKitRun}, with which it shares the cluster, the fault injector and the
+ * shrinker. It generates its plan while it runs, because it crashes nodes at single effects of Raft and its clients
+ * react to replies. The testkit must generate its plan in advance, from the application's commands.
  */
 @InternalApi
 public final class RaftSimulation {

@@ -18,6 +18,10 @@ import org.uitto.role.PeerStatus;
  * Decides when this node should transfer leadership of a group. All nodes agree on the preferred leader, so transfers
  * cannot cycle. The target must have been eligible for a while, and that period grows exponentially if leadership keeps
  * coming back. Owned by one actor; not thread-safe.
+ *
+ * <p>This is separate from the {@code LeaderPlanner} of the {@code balance} command, which needs the status of the
+ * whole cluster and runs once. This class runs on every node and sees only its own groups, so the leader of a group
+ * must not depend on the current leaders of other groups.
  */
 public final class LeaderPlacement {
     private static final int MAX_DOUBLINGS = 6;

@@ -55,6 +55,8 @@ import org.uitto.testkit.internal.support.ValueFormatter;
 /**
  * Executes one plan against a user's replicated actor: injects the faults, heals them, waits for convergence, and
  * checks the history.
+ *
+ * <p>See {@link RaftSimulation} for why the simulation of Raft itself has another driver.
  */
 final class TestKitRun<Command, Event, State> {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.text.internal.NameSuggester;
 
 /** Validates all settings under {@code uitto} against their defaults. */
 @InternalApi
@@ -190,7 +191,7 @@ public final class SettingsReview {
         String folder = path.substring(0, path.lastIndexOf('.')) + ".directory";
         boolean isFolder =
                 known.contains(folder) && String.valueOf(value.unwrapped()).contains("/");
-        return isFolder ? Optional.of(folder) : NameSuggester.suggest(path, known);
+        return isFolder ? Optional.of(folder) : NameSuggester.suggestSetting(path, known);
     }
 
     private Finding misspelled(String path, String suggestion) {

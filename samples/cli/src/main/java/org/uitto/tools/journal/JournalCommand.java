@@ -17,8 +17,8 @@ import org.uitto.journal.segment.JournalRefusedException;
 import org.uitto.journal.segment.JournalRepair;
 import org.uitto.journal.segment.JournalReport;
 import org.uitto.journal.segment.ReadOnlyDirectory;
+import org.uitto.text.internal.NameSuggester;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.NearestName;
 import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine.Command;
@@ -126,7 +126,7 @@ public final class JournalCommand {
                         spec.commandLine()
                                 .getErr()
                                 .println("No record of persistence id \"" + id + "\" can be read."
-                                        + NearestName.didYouMean(id, plan.kept()));
+                                        + NameSuggester.didYouMean(id, plan.kept()));
                     }
                 });
                 if (plan.kind() == JournalRepair.Kind.NONE) {

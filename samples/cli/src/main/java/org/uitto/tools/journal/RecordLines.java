@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.uitto.journal.EncodedEvent;
 import org.uitto.journal.segment.JournalRecord;
 import org.uitto.journal.segment.RecordType;
-import org.uitto.tools.commandline.NearestName;
+import org.uitto.text.internal.NameSuggester;
 import org.uitto.tools.terminal.LinePrinter;
 
 /** Prints journal records, each as one line of JSON. */
@@ -98,7 +98,7 @@ final class RecordLines implements AutoCloseable {
                         : "The journal has no record" + ofId + "."
                                 + selection
                                         .persistenceId
-                                        .map(id -> NearestName.didYouMean(id, otherIds))
+                                        .map(id -> NameSuggester.didYouMean(id, otherIds))
                                         .orElse(""));
     }
 

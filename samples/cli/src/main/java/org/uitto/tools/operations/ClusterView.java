@@ -24,7 +24,7 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
-import org.uitto.tools.commandline.NearestName;
+import org.uitto.text.internal.NameSuggester;
 
 /**
  * The status of a cluster's replicas, as reported by its nodes in one query.
@@ -251,7 +251,7 @@ record ClusterView(
         }
         List<String> known = groups().stream().map(GroupId::value).toList();
         String missed = unresponsive.isEmpty() ? "" : " " + unresponsive + " do not respond, and may have it.";
-        String suggestion = NearestName.didYouMean(group.value(), known);
+        String suggestion = NameSuggester.didYouMean(group.value(), known);
         String others = !suggestion.isEmpty() || known.size() > MAX_NAMED ? "" : " The groups are " + known + ".";
         return Optional.of("No replica of " + group + " responds." + suggestion + others + missed);
     }

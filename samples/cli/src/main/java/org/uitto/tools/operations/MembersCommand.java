@@ -23,8 +23,8 @@ import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
+import org.uitto.text.internal.NameSuggester;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.NearestName;
 import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ClusterView.Replica;
 import picocli.CommandLine.Command;
@@ -399,7 +399,7 @@ public final class MembersCommand {
                 .filter(node -> Member.UNKNOWN.equals(change.voters().get(node)));
         return Stream.concat(change.removed().stream(), promoted)
                 .filter(node -> !members.contains(node.value()))
-                .map(node -> NearestName.didYouMean(node.value(), members))
+                .map(node -> NameSuggester.didYouMean(node.value(), members))
                 .findFirst()
                 .orElse("");
     }

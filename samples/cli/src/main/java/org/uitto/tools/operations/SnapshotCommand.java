@@ -10,9 +10,9 @@ import org.uitto.Raft;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.text.internal.NameSuggester;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.NearestName;
 import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ClusterView.Replica;
 import picocli.CommandLine.Command;
@@ -97,7 +97,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                 .flatMap(configuration -> configuration.members().keySet().stream())
                 .map(NodeId::value)
                 .toList();
-        return "Its members are " + known + "." + NearestName.didYouMean(String.valueOf(node), known);
+        return "Its members are " + known + "." + NameSuggester.didYouMean(String.valueOf(node), known);
     }
 
     /** Reports each member that did not reply, and returns their number. */

@@ -1,16 +1,33 @@
-package org.uitto.settings;
+package org.uitto.text.internal;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
-/** Suggests the setting that an unknown name was probably meant to be. */
-final class NameSuggester {
+/** Suggests a known name for a misspelled one. */
+public final class NameSuggester {
     private NameSuggester() {}
 
-    /** Returns the path in {@code known} that is closest to {@code path}; empty if none is similar. */
-    static Optional<String> suggest(String path, Collection<String> known) {
+    /**
+     * Returns a "Did you mean" sentence, with a leading space, if exactly one known name is closest to {@code given}
+     * and similar enough; otherwise an empty string.
+     */
+    public static String didYouMean(String given, Collection<String> known) {
+        if (given.length() < 3 || known.contains(given)) {
+            return ""; // All very short names are similar to each other.
+        }
+        ToIntFunction<String> edits = name -> distance(given.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT));
+        int fewest = known.stream().mapToInt(edits).min().orElse(Integer.MAX_VALUE);
+        List<String> nearest =
+                known.stream().filter(name -> edits.applyAsInt(name) == fewest).toList();
+        return fewest <= given.length() / 3 && nearest.size() == 1 ? " Did you mean " + nearest.get(0) + "?" : "";
+    }
+
+    /** Returns the path of a setting in {@code known} that is closest to {@code path}; empty if none is similar. */
+    public static Optional<String> suggestSetting(String path, Collection<String> known) {
         return known.stream()
                 .filter(candidate -> isSimilar(path, candidate))
                 .min(Comparator.<String>comparingInt(candidate -> distance(normalized(path), normalized(candidate)))

@@ -72,7 +72,7 @@ class SettingsReviewTest {
                 ConfigFactory.parseString(settings).withFallback(known).resolve(), known);
 
         assertEquals(List.of(true), first.stream().map(Finding::isRefused).toList(), first.toString());
-        assertTrue(first.get(0).text().contains("Is " + meant + " meant?"), first.toString());
+        assertTrue(first.get(0).text().contains("Did you mean " + meant + "?"), first.toString());
         assertEquals(List.of(false), withData.stream().map(Finding::isRefused).toList(), withData.toString());
     }
 

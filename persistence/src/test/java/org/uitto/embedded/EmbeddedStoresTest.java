@@ -41,7 +41,7 @@ final class EmbeddedStoresTest {
 
     @Test
     void reportsTheOriginOfAnInvalidSetting() throws IOException {
-        assertRefused("uitto.journal.segment-size = 0", "`uitto.journal.segment-size` (String: ", ") is 1024 to ");
+        assertRefused("uitto.journal.segment-size = 0", "`uitto.journal.segment-size` (String: ", ") must be 1024 to ");
     }
 
     @Test

@@ -35,7 +35,8 @@ final class JournalArchitectureTest {
                         "org.uitto.journal.segment..",
                         "org.uitto.folder",
                         "org.uitto.damage",
-                        "org.jspecify..")
+                        "org.jspecify..",
+                        "org.apache.pekko.annotation")
                 .check(CLASSES);
     }
 

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.history.EventPage;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.events.EventPages;
 import org.uitto.replicated.internal.events.EventReader;
 
@@ -75,9 +76,10 @@ final class GroupEventStream {
                         name, new EventOffset(at.next() - 1, 0), storable(offsets.at(page.firstIndex() - 1)));
             }
             boolean isEnd = page.lastIndex() < at.next();
-            Position next = new Position(Math.max(at.next(), page.lastIndex() + 1), true);
-            return (isEnd && !at.isChecked() ? checkOffsetInLog() : CompletableFuture.completedFuture(next))
-                    .thenApply(done -> Optional.of(Pair.create(next, Pair.create(at.next(), page))));
+            long next = Math.max(at.next(), page.lastIndex() + 1);
+            return (isEnd && !at.isChecked() ? checkOffsetInLog() : CompletableFuture.completedFuture(true))
+                    .thenApply(isChecked ->
+                            Optional.of(Pair.create(new Position(next, isChecked), Pair.create(at.next(), page))));
         });
     }
 
@@ -88,16 +90,30 @@ final class GroupEventStream {
     /**
      * Fails if the offset is beyond the end of the log; an offset from a deleted group would otherwise wait forever.
      * Without a leader the check passes, and the stream waits.
+     *
+     * @return false if the check has to be repeated
      */
-    private CompletionStage<?> checkOffsetInLog() {
+    private CompletionStage<Boolean> checkOffsetInLog() {
         return pages.committedIndex()
                 .handle((committed, failure) -> failure == null ? committed : Long.MAX_VALUE)
-                .thenApply(committed -> {
-                    if (after.index() > committed) {
-                        throw offsetBeyondLog(committed);
-                    }
-                    return committed;
-                });
+                .thenCompose(committed -> after.index() <= committed
+                        ? CompletableFuture.completedFuture(true)
+                        : explainShortLog(committed));
+    }
+
+    /** The leader may belong to another history than the pages so far, which only the lineage of a page reveals. */
+    private CompletionStage<Boolean> explainShortLog(long committed) {
+        if (after.history() == Lineage.NO_ID) {
+            throw offsetBeyondLog(committed);
+        }
+        return pages.from(after.index()).thenApply(page -> {
+            Lineage lineage = pages.origin().lineage();
+            offsets.enter(lineage, after.nextIndex());
+            if (lineage.isKnown() && page.lastIndex() < after.index()) {
+                throw offsetBeyondLog(committed);
+            }
+            return lineage.isKnown();
+        });
     }
 
     private IllegalArgumentException offsetBeyondLog(long committed) {

@@ -18,7 +18,7 @@ public sealed interface ReplicaSignal {
 
     /**
      * This replica has become the leader and now handles commands. The state includes everything that earlier leaders
-     * committed, so this is the place to start timers for pending work.
+     * committed, so this is the place to start background work for pending work.
      *
      * @param term the term in which it leads
      */

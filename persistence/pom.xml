@@ -54,7 +54,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode>
-          <!-- What is for users, as PublicApiTest of the runtime has it. -->
+          <!-- The public API; PublicApiTest in the runtime module checks this list. -->
           <sourceFileIncludes>
             <include>org/uitto/damage/DamagedEvents.java</include>
             <include>org/uitto/damage/package-info.java</include>

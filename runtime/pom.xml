@@ -127,7 +127,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode> <!-- Single files can be left out, and packages be grouped, only so. -->
-          <!-- What is for users, as PublicApiTest has it, and nothing of the engine. -->
+          <!-- The public API, without engine types; PublicApiTest checks this list. -->
           <sourceFileIncludes>
             <include>org/uitto/*.java</include>
             <include>org/uitto/access/Connections.java</include>

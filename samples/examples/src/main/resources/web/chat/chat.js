@@ -1,6 +1,6 @@
 import { Connection } from './connection.js';
 import { Outbox } from './outbox.js';
-import { History, element, face } from './history.js';
+import { History, element, avatar } from './history.js';
 
 const $ = id => document.getElementById(id);
 const READ = 'uitto-chat-read';
@@ -17,7 +17,7 @@ let room = sessionStorage.getItem('uitto-chat-room') ?? 'lobby';
 let node = '';
 let nodes = [];
 let ready = false;
-let newsUntil = 0;
+let noticeUntil = 0;
 
 // Joining
 
@@ -25,9 +25,9 @@ $('name').value = localStorage.getItem('uitto-chat-name') ?? '';
 $('join').addEventListener('cancel', event => event.preventDefault());
 $('join-form').addEventListener('submit', event => {
   event.preventDefault();
-  const wanted = $('name').value.trim();
-  if (!wanted) return;
-  name = wanted;
+  const entered = $('name').value.trim();
+  if (!entered) return;
+  name = entered;
   $('name-problem').textContent = '';
   if (connection.isOpen) hello();
   else connection.start();
@@ -52,7 +52,7 @@ connection.addEventListener('lost', ({ detail }) => {
   ready = false;
   outbox.disconnected();
   leaders.clear();
-  if (detail.node.id && detail.why !== 'leaderless') lostNode = detail.node.id;
+  if (detail.node.id && detail.reason !== 'leaderless') lostNode = detail.node.id;
   showStatus();
 });
 let lostNode = '';
@@ -67,11 +67,11 @@ const handlers = {
     node = message.node;
     nodes = message.nodes;
     ready = true;
-    connection.learn(nodes, node);
+    connection.setNodes(nodes, node);
     joined();
-    if (lostNode && lostNode !== node) news(`Node ${lostNode} does not answer. You are with node ${node} now.`);
+    if (lostNode && lostNode !== node) showInfo(`Node ${lostNode} is unresponsive. Reconnected to node ${node}.`);
     lostNode = '';
-    look(history.last || -1);
+    subscribe(history.last || -1);
     outbox.connected(post => connection.send(post));
     showStatus();
   },
@@ -97,91 +97,91 @@ const handlers = {
       history.prepend(message.list, message.older);
       return;
     }
-    if (message.begins) read[room] = Math.min(read[room], message.list.at(-1)?.seq ?? 0); // Perhaps of another cluster.
+    if (message.begins) read[room] = Math.min(read[room], message.list.at(-1)?.seq ?? 0); // The stored position may be from another cluster.
     history.add(message.list, message.begins, message.older);
     const mine = Math.max(0, ...message.list.map(item => item.mine));
-    if (mine > 0) outbox.seen(room, mine);
-    showHeld();
+    if (mine > 0) outbox.onCommitted(room, mine);
+    showPending();
     markRead();
   },
   present({ room: of, names }) { if (of === room) showPeople(names); },
-  posted: message => outbox.settle(message),
-  refused: message => outbox.settle(message),
-  'out-of-turn': message => outbox.settle(message),
+  posted: message => outbox.onReply(message),
+  refused: message => outbox.onReply(message),
+  'out-of-turn': message => outbox.onReply(message),
   opened({ room: id, title }) {
     if (!rooms.has(id)) rooms.set(id, { id, title, last: 0 });
     enter(id);
   },
   'not-opened': ({ reason }) => { $('open-problem').textContent = reason; },
-  'no-room': () => setTimeout(() => ready && look(history.last || -1), 500),
-  goodbye: ({ reason }) => notice(reason, 'trouble', 15_000),
+  'no-room': () => setTimeout(() => ready && subscribe(history.last || -1), 500),
+  goodbye: ({ reason }) => notice(reason, 'error', 15_000),
   tick() {},
 };
 
-const look = after => connection.send({ t: 'look', room, after, session: outbox.session(room) });
+const subscribe = after => connection.send({ t: 'look', room, after, session: outbox.session(room) });
 
-outbox.addEventListener('change', showHeld);
-outbox.addEventListener('returned', ({ detail }) => {
-  notice(detail.reason, 'trouble', 15_000);
+outbox.addEventListener('change', showPending);
+outbox.addEventListener('rejected', ({ detail }) => {
+  notice(detail.reason, 'error', 15_000);
   if (detail.room === room) $('text').value = [...detail.items.map(item => item.text), $('text').value].filter(Boolean).join('\n');
 });
 
-// What is shown
+// Rendering
 
 function showStatus() {
-  const leads = leaders.get(room);
-  const waits = outbox.waiting(room).length;
-  connection.works(ready && Boolean(leads?.leader) && outbox.age() < 6000);
+  const leadership = leaders.get(room);
+  const pendingCount = outbox.waiting(room).length;
+  connection.setAvailable(ready && Boolean(leadership?.leader) && outbox.age() < 6000);
   let text;
   let state = 'waiting';
   if (!name) {
     text = 'Not connected';
   } else if (!ready) {
     text = connection.node.id ? `Connecting to node ${connection.node.id} …` : 'Connecting …';
-  } else if (!leads?.leader) {
-    text = `Node ${node} · no leader`;
+  } else if (!leadership?.leader) {
+    text = `Connected to node ${node} · no leader`;
   } else {
-    text = `Node ${node} · ${leads.leader === node ? 'it' : leads.leader} leads term ${leads.term}`;
+    text = `Connected to node ${node} · ${leadership.leader} is leader in term ${leadership.term}`;
     state = 'good';
   }
   $('status-text').textContent = text;
   $('status').dataset.state = state;
   if (state === 'good' || !name) {
-    if (Date.now() > newsUntil) $('notice').hidden = true;
-  } else if (Date.now() > newsUntil || waits > 0) {
-    const held = waits > 0 ? (waits === 1 ? 'Your message is' : `Your ${waits} messages are`) : 'What you write is';
-    const why = ready ? 'The nodes are electing a leader.' : 'Looking for a node that answers.';
-    notice(`${why} ${held} held here, and posted once, in order, when it goes on.`, 'waiting', 0);
+    if (Date.now() > noticeUntil) $('notice').hidden = true;
+  } else if (Date.now() > noticeUntil || pendingCount > 0) {
+    const subject = pendingCount > 0 ? (pendingCount === 1 ? 'Your message is' : `Your ${pendingCount} messages are`) : 'New messages are';
+    const reason = ready ? 'The nodes are electing a leader.' : 'Reconnecting.';
+    notice(`${reason} ${subject} queued and will be posted when the room is available again.`, 'waiting', 0);
   }
 }
 setInterval(showStatus, 500);
 
 function notice(text, kind, millis) {
-  const shown = $('notice');
-  if (shown.hidden || shown.textContent !== text) shown.textContent = text;
-  shown.dataset.kind = kind;
-  shown.hidden = false;
-  newsUntil = Date.now() + millis;
+  const banner = $('notice');
+  if (banner.hidden || banner.textContent !== text) banner.textContent = text;
+  banner.dataset.kind = kind;
+  banner.hidden = false;
+  noticeUntil = Date.now() + millis;
 }
 
-function news(text) { notice(text, 'news', 6000); }
+function showInfo(text) { notice(text, 'info', 6000); }
 
 const unread = known => Math.max(0, known.last - (read[known.id] ?? known.last));
 
 function showRooms() {
   const list = [...rooms.values()].map(known => {
-    const count = known.id === room && isSeen() ? 0 : unread(known);
+    const count = known.id === room && isLatestVisible() ? 0 : unread(known);
     const button = element('button', {
       class: `room${count ? ' unread' : ''}`, type: 'button', 'data-room': known.id, 'aria-current': String(known.id === room),
     }, element('span', { class: 'title' }, known.title));
-    if (count) button.append(element('span', { class: 'badge' }, count > 99 ? '99+' : `${count}`, element('span', { class: 'unseen' }, ' unread')));
+    if (count) button.append(element('span', { class: 'badge' }, count > 99 ? '99+' : `${count}`, element('span', { class: 'visually-hidden' }, ' unread')));
     button.addEventListener('click', () => enter(known.id));
     return element('li', {}, button);
   });
   const focused = document.activeElement?.dataset?.room;
   $('rooms').replaceChildren(...list);
   if (focused) $('rooms').querySelector(`[data-room="${CSS.escape(focused)}"]`)?.focus();
-  const others = [...rooms.values()].filter(known => known.id !== room || !isSeen()).reduce((sum, known) => sum + unread(known), 0);
+  const others = [...rooms.values()].filter(known => known.id !== room || !isLatestVisible()).reduce((sum, known) => sum + unread(known), 0);
   $('all-unread').textContent = others > 99 ? '99+' : others;
   $('all-unread').hidden = others === 0;
   const title = rooms.get(room)?.title ?? 'Chat';
@@ -190,19 +190,19 @@ function showRooms() {
 }
 
 function showPeople(names) {
-  $('people').replaceChildren(...names.map(person => element('li', { class: 'person' }, face(person), element('span', {}, person))));
+  $('people').replaceChildren(...names.map(person => element('li', { class: 'person' }, avatar(person), element('span', {}, person))));
   $('people-count').textContent = names.length;
 }
 
-function showHeld() {
-  const isHeld = !ready || !leaders.get(room)?.leader;
-  history.hold(outbox.waiting(room), isHeld ? 'held until there is a leader' : 'on its way');
+function showPending() {
+  const isBlocked = !ready || !leaders.get(room)?.leader;
+  history.showPending(outbox.waiting(room), isBlocked ? 'waiting for a leader' : 'sending');
 }
 
-const isSeen = () => !document.hidden && history.isAtEnd;
+const isLatestVisible = () => !document.hidden && history.isAtEnd;
 
 function markRead() {
-  if (!isSeen() || !rooms.has(room)) return;
+  if (!isLatestVisible() || !rooms.has(room)) return;
   read[room] = Math.max(read[room] ?? 0, history.last);
   localStorage.setItem(READ, JSON.stringify(read));
   showRooms();
@@ -219,15 +219,15 @@ function enter(id) {
     const known = rooms.get(room);
     if (known && unread(known) > 0) history.newFrom = read[room] + 1;
     showPeople([]);
-    if (ready) look(-1);
-    showHeld();
+    if (ready) subscribe(-1);
+    showPending();
   }
   showRooms();
   showStatus();
   $('text').focus();
 }
 
-// Writing
+// Posting
 
 const post = () => {
   const text = $('text').value.replace(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/g, ' ').trim();
@@ -248,13 +248,13 @@ $('text').addEventListener('keydown', event => {
 $('open-room').addEventListener('submit', event => {
   event.preventDefault();
   const title = $('new-title').value.trim();
-  $('open-problem').textContent = ready ? '' : 'Not connected at the moment.';
+  $('open-problem').textContent = ready ? '' : 'Not connected.';
   if (!title || !ready) return;
   connection.send({ t: 'open', title });
   $('new-title').value = '';
 });
 
-// Keys, panels, colours
+// Keyboard shortcuts, panels and theme
 
 document.addEventListener('keydown', event => {
   if (event.altKey && (event.key === 'ArrowDown' || event.key === 'ArrowUp') && rooms.size > 1) {
@@ -273,7 +273,7 @@ function closePanels() {
     $(panel).classList.remove('open');
     $(button).setAttribute('aria-expanded', 'false');
   }
-  $('veil').hidden = true;
+  $('backdrop').hidden = true;
 }
 for (const [button, panel] of panels) {
   $(button).addEventListener('click', () => {
@@ -282,11 +282,11 @@ for (const [button, panel] of panels) {
     if (!opens) return;
     $(panel).classList.add('open');
     $(button).setAttribute('aria-expanded', 'true');
-    $('veil').hidden = false;
+    $('backdrop').hidden = false;
     $(panel).querySelector('button, input')?.focus();
   });
 }
-$('veil').addEventListener('click', closePanels);
+$('backdrop').addEventListener('click', closePanels);
 
 const applyTheme = theme => {
   if (theme) document.documentElement.dataset.theme = theme;

@@ -1,27 +1,27 @@
-// Shows one room: its messages in their order, days, what is new, and what is on its way.
+// Renders one room: its messages, date separators, the unread marker and pending messages.
 
-const TOGETHER_MILLIS = 5 * 60_000;
-const KEEP = 1500;
+const GROUPING_MILLIS = 5 * 60_000;
+const MAX_MESSAGES = 1500;
 
 const time = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-digit' });
 const day = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });
 const relative = new Intl.RelativeTimeFormat(undefined, { numeric: 'auto' });
 
 export const element = (name, attributes = {}, ...children) => {
-  const made = document.createElement(name);
+  const created = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
-    if (value !== undefined && value !== false) made.setAttribute(key, value === true ? '' : value);
+    if (value !== undefined && value !== false) created.setAttribute(key, value === true ? '' : value);
   }
-  made.append(...children);
-  return made;
+  created.append(...children);
+  return created;
 };
 
-export const face = name => {
+export const avatar = name => {
   let hue = 0;
   for (const character of name) hue = (hue * 31 + character.codePointAt(0)) % 997;
-  const made = element('span', { class: 'face', 'aria-hidden': 'true' }, [...name.trim()].slice(0, 1).join(''));
-  made.style.setProperty('--hue', (hue * 137) % 360);
-  return made;
+  const created = element('span', { class: 'avatar', 'aria-hidden': 'true' }, [...name.trim()].slice(0, 1).join(''));
+  created.style.setProperty('--hue', (hue * 137) % 360);
+  return created;
 };
 
 const startOfDay = millis => new Date(millis).setHours(0, 0, 0, 0);
@@ -35,63 +35,63 @@ const dayName = millis => {
 export class History {
   #scroll = document.getElementById('scroll');
   #log = document.getElementById('log');
-  #held = document.getElementById('held');
+  #pending = document.getElementById('pending');
   #empty = document.getElementById('empty');
   #older = document.getElementById('older');
   #toEnd = document.getElementById('to-end');
   #messages = [];
   #missed = 0;
-  #asksOlder;
+  #loadOlder;
   #name = '';
   newFrom = Infinity;
 
-  constructor(asksOlder) {
-    this.#asksOlder = asksOlder;
-    this.#scroll.addEventListener('scroll', () => this.#scrolled(), { passive: true });
+  constructor(loadOlder) {
+    this.#loadOlder = loadOlder;
+    this.#scroll.addEventListener('scroll', () => this.#onScroll(), { passive: true });
     this.#toEnd.addEventListener('click', () => { this.toEnd(); this.#scroll.focus(); });
-    this.#older.addEventListener('click', () => this.#askOlder());
-    new ResizeObserver(() => { if (this.#follows) this.toEnd(); }).observe(this.#scroll);
+    this.#older.addEventListener('click', () => this.#requestOlder());
+    new ResizeObserver(() => { if (this.#isAtEnd) this.toEnd(); }).observe(this.#scroll);
   }
 
-  #follows = true;
+  #isAtEnd = true;
 
   get last() { return this.#messages.at(-1)?.seq ?? 0; }
-  get isAtEnd() { return this.#follows; }
+  get isAtEnd() { return this.#isAtEnd; }
 
   clear(name) {
     this.#name = name;
     this.#messages = [];
     this.#log.replaceChildren();
-    this.#held.replaceChildren();
+    this.#pending.replaceChildren();
     this.#older.hidden = true;
     this.#empty.hidden = true;
     this.newFrom = Infinity;
-    this.#follows = true;
-    this.#miss(0);
+    this.#isAtEnd = true;
+    this.#setMissed(0);
   }
 
-  /** Messages behind those that are shown. */
-  add(list, begins, older) {
-    if (begins) {
+  /** Appends newer messages. */
+  add(list, replace, older) {
+    if (replace) {
       this.#messages = [];
       this.#log.replaceChildren();
       this.#older.hidden = !older;
     }
     const fresh = list.filter(message => message.seq > this.last);
     for (const message of fresh) {
-      this.#log.append(...this.#rendered(message, this.#messages.at(-1)));
+      this.#log.append(...this.#render(message, this.#messages.at(-1)));
       this.#messages.push(message);
     }
-    this.#empty.hidden = this.#messages.length > 0 || this.#held.children.length > 0;
-    if (this.#follows || begins) {
+    this.#empty.hidden = this.#messages.length > 0 || this.#pending.children.length > 0;
+    if (this.#isAtEnd || replace) {
       this.#trim();
       this.toEnd();
     } else {
-      this.#miss(this.#missed + fresh.length);
+      this.#setMissed(this.#missed + fresh.length);
     }
   }
 
-  /** Messages before those that are shown; nothing is read out. */
+  /** Prepends older messages, without announcing them to screen readers. */
   prepend(list, older) {
     this.#older.hidden = !older;
     const first = this.#messages[0];
@@ -101,62 +101,62 @@ export class History {
     this.#log.setAttribute('aria-live', 'off');
     this.#messages = [...before, ...this.#messages];
     const nodes = [];
-    this.#messages.forEach((message, i) => nodes.push(...this.#rendered(message, this.#messages[i - 1])));
+    this.#messages.forEach((message, i) => nodes.push(...this.#render(message, this.#messages[i - 1])));
     this.#log.replaceChildren(...nodes);
     this.#scroll.scrollTop = this.#scroll.scrollHeight - height;
     setTimeout(() => this.#log.setAttribute('aria-live', 'polite'), 100);
   }
 
-  /** What is on its way. */
-  hold(items, words) {
-    this.#held.replaceChildren(...items.map(item => element('li', { class: 'message first' },
-      face(this.#name),
-      element('p', { class: 'who' }, element('span', { class: 'name' }, this.#name), element('span', { class: 'state' }, ` · ${words}`)),
+  /** Shows the messages that have not been acknowledged yet. */
+  showPending(items, state) {
+    this.#pending.replaceChildren(...items.map(item => element('li', { class: 'message first' },
+      avatar(this.#name),
+      element('p', { class: 'who' }, element('span', { class: 'name' }, this.#name), element('span', { class: 'state' }, ` · ${state}`)),
       element('p', { class: 'text' }, item.text))));
     if (items.length > 0) this.#empty.hidden = true;
-    if (this.#follows) this.toEnd();
+    if (this.#isAtEnd) this.toEnd();
   }
 
   toEnd() {
     this.#scroll.scrollTop = this.#scroll.scrollHeight;
-    this.#follows = true;
-    this.#miss(0);
+    this.#isAtEnd = true;
+    this.#setMissed(0);
   }
 
-  #rendered(message, before) {
+  #render(message, before) {
     const nodes = [];
     const newDay = !before || startOfDay(before.at) !== startOfDay(message.at);
     const isNew = message.seq === this.newFrom;
     if (newDay) nodes.push(element('li', { class: 'mark' }, dayName(message.at)));
     if (isNew) nodes.push(element('li', { class: 'mark new' }, 'New'));
-    const first = newDay || isNew || before.who !== message.who || message.at - before.at > TOGETHER_MILLIS;
+    const first = newDay || isNew || before.who !== message.who || message.at - before.at > GROUPING_MILLIS;
     const at = new Date(message.at);
     const item = element('li', { class: `message${first ? ' first' : ''}${message.mine ? ' mine' : ''}`, 'data-seq': message.seq });
     if (first) {
-      item.append(face(message.who), element('p', { class: 'who' },
+      item.append(avatar(message.who), element('p', { class: 'who' },
         element('span', { class: 'name' }, message.who), element('time', { datetime: at.toISOString() }, time.format(at))));
     } else {
-      item.append(element('span', { class: 'unseen' }, message.who));
+      item.append(element('span', { class: 'visually-hidden' }, message.who));
     }
     item.append(element('p', { class: 'text' }, message.text),
-      element('span', { class: 'seq', title: `${at.toLocaleString()}: number ${message.seq} in this room's one order`, 'aria-hidden': 'true' }, `${message.seq}`));
+      element('span', { class: 'seq', title: `${at.toLocaleString()}: message ${message.seq} of this room`, 'aria-hidden': 'true' }, `${message.seq}`));
     nodes.push(item);
     return nodes;
   }
 
-  #scrolled() {
+  #onScroll() {
     const { scrollTop, scrollHeight, clientHeight } = this.#scroll;
-    this.#follows = scrollHeight - scrollTop - clientHeight < 40;
-    if (this.#follows) this.#miss(0);
-    if (scrollTop < 120) this.#askOlder();
+    this.#isAtEnd = scrollHeight - scrollTop - clientHeight < 40;
+    if (this.#isAtEnd) this.#setMissed(0);
+    if (scrollTop < 120) this.#requestOlder();
   }
 
-  #askOlder() {
+  #requestOlder() {
     const first = this.#messages[0];
-    if (first && !this.#older.hidden) this.#asksOlder(first.seq);
+    if (first && !this.#older.hidden) this.#loadOlder(first.seq);
   }
 
-  #miss(count) {
+  #setMissed(count) {
     const changed = this.#missed !== count;
     this.#missed = count;
     this.#toEnd.hidden = count === 0;
@@ -165,9 +165,9 @@ export class History {
   }
 
   #trim() {
-    if (this.#messages.length <= KEEP) return;
-    const gone = this.#messages.splice(0, this.#messages.length - KEEP + 100).at(-1).seq;
-    while (this.#log.firstChild && !(Number(this.#log.firstChild.dataset.seq) > gone)) this.#log.firstChild.remove();
+    if (this.#messages.length <= MAX_MESSAGES) return;
+    const lastRemoved = this.#messages.splice(0, this.#messages.length - MAX_MESSAGES + 100).at(-1).seq;
+    while (this.#log.firstChild && !(Number(this.#log.firstChild.dataset.seq) > lastRemoved)) this.#log.firstChild.remove();
     this.#older.hidden = false;
   }
 }

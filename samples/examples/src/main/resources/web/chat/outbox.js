@@ -1,10 +1,10 @@
-// What was written and is not known to be in its room. Each message has a number in this page's session of the room, so that the
-// room takes it once, however often it is sent, and in order. Kept over a reload.
+// The messages that have not been acknowledged yet. Each has a sequence number in this page's session with the room, so the
+// room can deduplicate retries and keep the order. The outbox survives a reload.
 
 const KEY = 'uitto-chat-outbox';
-const WINDOW = 8;
+const MAX_IN_FLIGHT = 8;
 
-const draw = () => {
+const randomId = () => {
   const bytes = crypto.getRandomValues(new Uint8Array(18));
   return btoa(String.fromCharCode(...bytes)).replaceAll('+', '-').replaceAll('/', '_');
 };
@@ -16,18 +16,18 @@ export class Outbox extends EventTarget {
   #timers = new Map();
   #send = null;
 
-  /** Goes on with what an earlier load of this page has left; not with what a copy of its tab is using. */
+  /** Restores the outbox after a reload. A duplicated tab gets a new one, because the original tab still uses the stored one. */
   static async open() {
     const stored = JSON.parse(sessionStorage.getItem(KEY) ?? 'null');
-    if (stored && await Outbox.#claim(stored.id)) return new Outbox(stored);
-    const fresh = new Outbox({ id: draw(), rooms: {} });
-    await Outbox.#claim(fresh.#id);
+    if (stored && await Outbox.#lock(stored.id)) return new Outbox(stored);
+    const fresh = new Outbox({ id: randomId(), rooms: {} });
+    await Outbox.#lock(fresh.#id);
     fresh.#save();
     return fresh;
   }
 
-  /** Takes the outbox for this page as long as it is open: two pages with the same numbers would lose messages. */
-  static async #claim(id) {
+  /** Locks the outbox while this page is open: two pages that use the same sequence numbers would lose messages. */
+  static async #lock(id) {
     if (!navigator.locks) return performance.getEntriesByType('navigation')[0]?.type === 'reload';
     for (let tries = 0; tries < 10; tries++) {
       const got = await new Promise(resolve => {
@@ -37,7 +37,7 @@ export class Outbox extends EventTarget {
         });
       });
       if (got) return true;
-      await new Promise(resolve => setTimeout(resolve, 60)); // The page before a reload may not be quite gone.
+      await new Promise(resolve => setTimeout(resolve, 60)); // After a reload, the previous page may still hold the lock.
     }
     return false;
   }
@@ -48,11 +48,11 @@ export class Outbox extends EventTarget {
     this.#rooms = rooms;
   }
 
-  /** From here on everything that waits is sent, and once more after each connection. */
+  /** Sends all pending messages. Called after every connect. */
   connected(send) {
     this.#send = send;
     this.#sent.clear();
-    Object.keys(this.#rooms).forEach(room => this.#pump(room));
+    Object.keys(this.#rooms).forEach(room => this.#sendPending(room));
   }
 
   disconnected() { this.#send = null; }
@@ -61,63 +61,63 @@ export class Outbox extends EventTarget {
 
   waiting(room) { return this.#rooms[room]?.waiting ?? []; }
 
-  /** How long the oldest message waits already, in milliseconds. */
+  /** Returns the age of the oldest pending message, in milliseconds. */
   age() {
     const oldest = Math.min(...Object.values(this.#rooms).flatMap(room => room.waiting.slice(0, 1)).map(item => item.at));
     return Number.isFinite(oldest) ? Date.now() - oldest : 0;
   }
 
-  /** @param last the last sequence number that is known in the room: the session can't be older than that */
+  /** @param last the room's last known sequence number; a new session has no messages before it */
   add(room, text, last) {
-    const queue = this.#rooms[room] ??= { session: draw(), since: last, next: 1, waiting: [] };
+    const queue = this.#rooms[room] ??= { session: randomId(), since: last, next: 1, waiting: [] };
     queue.waiting.push({ n: queue.next++, text, at: Date.now() });
     this.#save();
     this.#changed(room);
-    this.#pump(room);
+    this.#sendPending(room);
   }
 
-  /** An answer to what was sent. */
-  settle(answer) {
-    const queue = this.#rooms[answer.room];
-    if (!queue || answer.session !== queue.session) return;
-    if (answer.t === 'posted') {
-      this.#done(answer.room, answer.n);
-    } else if (answer.t === 'out-of-turn') {
-      this.#done(answer.room, answer.expected - 1);
-      // Numbers that were taken are known no more: the room is another one, of another cluster at this address.
-      if (queue.waiting[0]?.n > answer.expected) this.#renumber(queue);
-      this.#again(answer.room, 0);
-    } else if (answer.retryMillis) {
-      this.#again(answer.room, answer.retryMillis);
-    } else if (answer.code === 'forgotten') {
-      this.#giveBack(answer.room, queue.waiting.splice(0), answer.reason);
-    } else if (queue.waiting[0]?.n === answer.n) {
-      this.#giveBack(answer.room, queue.waiting.splice(0, 1), answer.reason);
+  /** Handles the reply to a post. */
+  onReply(reply) {
+    const queue = this.#rooms[reply.room];
+    if (!queue || reply.session !== queue.session) return;
+    if (reply.t === 'posted') {
+      this.#acknowledge(reply.room, reply.n);
+    } else if (reply.t === 'out-of-turn') {
+      this.#acknowledge(reply.room, reply.expected - 1);
+      // The room does not know messages that it acknowledged, so a different cluster now runs at this address.
+      if (queue.waiting[0]?.n > reply.expected) this.#renumber(queue);
+      this.#retryAfter(reply.room, 0);
+    } else if (reply.retryMillis) {
+      this.#retryAfter(reply.room, reply.retryMillis);
+    } else if (reply.code === 'forgotten') {
+      this.#reject(reply.room, queue.waiting.splice(0), reply.reason);
+    } else if (queue.waiting[0]?.n === reply.n) {
+      this.#reject(reply.room, queue.waiting.splice(0, 1), reply.reason);
     } else {
-      this.#again(answer.room, 300); // Its turn comes when those before it are settled.
+      this.#retryAfter(reply.room, 300); // Retry after the earlier messages are resolved.
     }
   }
 
-  /** A message of this page was seen in its room. */
-  seen(room, n) {
-    if (this.#rooms[room]) this.#done(room, n);
+  /** Acknowledges a message of this page that has appeared in the room. */
+  onCommitted(room, n) {
+    if (this.#rooms[room]) this.#acknowledge(room, n);
   }
 
-  #giveBack(room, items, reason) {
+  #reject(room, items, reason) {
     this.#renumber(this.#rooms[room]);
-    this.#again(room, 0);
-    this.dispatchEvent(new CustomEvent('returned', { detail: { room, items, reason } }));
+    this.#retryAfter(room, 0);
+    this.dispatchEvent(new CustomEvent('rejected', { detail: { room, items, reason } }));
   }
 
-  /** Numbers have no gaps: what is left, of which nothing can have been taken, goes on in a session of its own. */
+  /** Moves the remaining messages to a new session, because sequence numbers must have no gaps. None of them can have been accepted. */
   #renumber(queue) {
-    queue.session = draw();
+    queue.session = randomId();
     queue.waiting.forEach((item, i) => { item.n = i + 1; });
     queue.next = queue.waiting.length + 1;
     this.#save();
   }
 
-  #done(room, n) {
+  #acknowledge(room, n) {
     const queue = this.#rooms[room];
     const before = queue.waiting.length;
     queue.waiting = queue.waiting.filter(item => item.n > n);
@@ -125,24 +125,24 @@ export class Outbox extends EventTarget {
       this.#save();
       this.#changed(room);
     }
-    this.#pump(room);
+    this.#sendPending(room);
   }
 
   #changed(room) { this.dispatchEvent(new CustomEvent('change', { detail: { room } })); }
 
-  #again(room, millis) {
+  #retryAfter(room, millis) {
     this.#sent.set(room, Infinity);
     clearTimeout(this.#timers.get(room));
     this.#timers.set(room, setTimeout(() => {
       this.#sent.delete(room);
       this.#changed(room);
-      this.#pump(room);
+      this.#sendPending(room);
     }, millis));
   }
 
-  #pump(room) {
+  #sendPending(room) {
     const queue = this.#rooms[room];
-    for (const item of queue.waiting.slice(0, WINDOW)) {
+    for (const item of queue.waiting.slice(0, MAX_IN_FLIGHT)) {
       if (this.#send && item.n > (this.#sent.get(room) ?? 0)) {
         this.#sent.set(room, item.n);
         this.#send({ t: 'post', room, session: queue.session, n: item.n, since: queue.since, text: item.text });

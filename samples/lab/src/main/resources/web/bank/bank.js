@@ -1,53 +1,53 @@
-// Asks for the books twice a second, and shows them.
-const ASK_EVERY_MS = 500;
-const FULL_HEIGHT = 4; // Times the opening balance.
+// Polls the results twice a second and shows them.
+const POLL_MILLIS = 500;
+const FULL_HEIGHT = 4; // As a multiple of the opening balance.
 
 const element = id => document.getElementById(id);
-const inDigits = number => number.toLocaleString('en');
+const formatNumber = number => number.toLocaleString('en');
 
-/** Changes nothing if it is said already: a screen reader would say it again. */
-function tell(state, text) {
-  const story = element('story');
-  story.dataset.state = state;
-  if (story.textContent !== text) story.textContent = text;
+/** Sets the summary. Unchanged text is left alone, or a screen reader would announce it again. */
+function showSummary(state, text) {
+  const summary = element('summary');
+  summary.dataset.state = state;
+  if (summary.textContent !== text) summary.textContent = text;
 }
 
 function showAccounts({ balances, paidIn }) {
   const bars = element('accounts');
   while (bars.children.length < balances.length) bars.append(document.createElement('div'));
   const opening = paidIn / balances.length;
-  balances.forEach((balance, place) => {
-    const bar = bars.children[place];
+  balances.forEach((balance, index) => {
+    const bar = bars.children[index];
     bar.style.height = `${Math.min(100, 100 * balance / opening / FULL_HEIGHT)}%`;
-    bar.title = `account-${place + 1}: ${inDigits(balance)}`;
+    bar.title = `account-${index + 1}: ${formatNumber(balance)}`;
   });
 }
 
-function showNews(lines) {
-  const list = element('news');
+function showEvents(lines) {
+  const list = element('events');
   if (list.firstChild?.textContent === lines[0]) return;
   list.replaceChildren(...lines.map(line => Object.assign(document.createElement('li'), { textContent: line })));
 }
 
-function show(books) {
-  Object.assign(element('cluster'), { href: books.clusterPage, hidden: false });
-  showNews(books.news);
-  if (books.counts === 0) return tell('waiting', 'The nodes are starting.');
+function show(results) {
+  Object.assign(element('cluster'), { href: results.clusterPage, hidden: false });
+  showEvents(results.news);
+  if (results.counts === 0) return showSummary('waiting', 'The nodes are starting.');
   for (const figure of ['money', 'transfers', 'kills', 'moves', 'counts']) {
-    element(figure).textContent = inDigits(books[figure]);
+    element(figure).textContent = formatNumber(results[figure]);
   }
-  showAccounts(books);
-  if (books.violation) tell('violated', `This should not be: ${books.violation}.`);
-  else tell('good', `${inDigits(books.paidIn)} were paid in, and every count has come to that: no money was lost, and none was made.`);
+  showAccounts(results);
+  if (results.violation) showSummary('violated', `Invariant violated: ${results.violation}.`);
+  else showSummary('good', `Every audit matched the ${formatNumber(results.paidIn)} deposited: no money was lost or created.`);
 }
 
-async function ask() {
+async function poll() {
   try {
     show(await (await fetch('books', { cache: 'no-store' })).json());
   } catch {
-    tell('ended', 'The bank has closed; this is how it last stood. Its verdict is in the terminal.');
+    showSummary('ended', 'The run has ended, and these are its last results. The verdict is in the terminal.');
   }
-  setTimeout(ask, ASK_EVERY_MS);
+  setTimeout(poll, POLL_MILLIS);
 }
 
-ask();
+poll();

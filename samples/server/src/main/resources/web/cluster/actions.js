@@ -1,4 +1,4 @@
-// The buttons, where the page may do something.
+// The action buttons, shown only if the server offers actions.
 
 import { element } from './charts.js';
 
@@ -11,7 +11,7 @@ export class Actions {
   #shown = '';
   #busy = false;
 
-  /** @param group what the page shows */
+  /** @param group the displayed group */
   constructor(group) {
     this.#group = group;
     $('actions-card').hidden = false;
@@ -26,7 +26,7 @@ export class Actions {
       this.#token = offered.token;
       this.#show(offered);
     } catch {
-      this.#show({ why: 'Whoever served this page is gone, so nothing can be done from here any more.', actions: [] });
+      this.#show({ why: 'Actions are unavailable: the server of this page is not responding.', actions: [] });
     }
   }
 
@@ -34,14 +34,14 @@ export class Actions {
     const key = JSON.stringify(offered);
     if (key === this.#shown) return;
     this.#shown = key;
-    $('actions-why').textContent = offered.why;
+    $('actions-description').textContent = offered.why;
     const focused = document.activeElement?.dataset?.act;
     const targets = [...new Set(offered.actions.flatMap(action => action.targets))].sort((a, b) => a.length - b.length || a.localeCompare(b));
     const row = target => this.#row(target, offered.actions);
     $('actions').replaceChildren(
       ...targets.filter(target => !target.includes(' ')).map(row),
       element('div', { class: 'links' }, ...targets.filter(target => target.includes(' ')).map(row)));
-    $('explained').replaceChildren(...offered.actions.flatMap(action => [element('dt', {}, action.label), element('dd', {}, action.explanation)]));
+    $('action-help').replaceChildren(...offered.actions.flatMap(action => [element('dt', {}, action.label), element('dd', {}, action.explanation)]));
     if (focused) $('actions').querySelector(`[data-act="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
   }
 
@@ -52,27 +52,27 @@ export class Actions {
         class: 'button', type: 'button', 'data-act': `${action.id} ${target}`, title: action.explanation,
         'aria-label': `${action.label}: ${target.includes(' ') ? `between ${target.replace(' ', ' and ')}` : `node ${target}`}`,
       }, action.label);
-      button.addEventListener('click', () => this.#act(action, target));
+      button.addEventListener('click', () => this.#execute(action, target));
       return button;
     });
-    const what = target.includes(' ') ? 'Link' : 'Node';
-    return element('div', { class: 'action-row', role: 'group', 'aria-label': `${what} ${name}` },
-      element('h3', {}, name, element('span', {}, what.toLowerCase())), element('div', { class: 'buttons' }, ...buttons));
+    const targetType = target.includes(' ') ? 'Link' : 'Node';
+    return element('div', { class: 'action-row', role: 'group', 'aria-label': `${targetType} ${name}` },
+      element('h3', {}, name, element('span', {}, targetType.toLowerCase())), element('div', { class: 'buttons' }, ...buttons));
   }
 
-  async #act(action, target) {
+  async #execute(action, target) {
     if (this.#busy) return;
     this.#busy = true;
     try {
-      const answer = await fetch('actions', {
+      const response = await fetch('actions', {
         method: 'POST',
         headers: { 'X-Uitto-Token': this.#token, 'Content-Type': 'application/json' },
         body: JSON.stringify({ action: action.id, target, group: this.#group.name }),
       });
-      const { outcome, problem } = await answer.json();
-      say(outcome ?? problem, answer.ok ? 'news' : 'trouble');
+      const { outcome, problem } = await response.json();
+      showOutcome(outcome ?? problem, response.ok ? 'info' : 'error');
     } catch {
-      say('Nobody answered. Is the process that served this page still there?', 'trouble');
+      showOutcome('The request failed. Check that the server of this page is still running.', 'error');
     } finally {
       this.#busy = false;
       this.#poll();
@@ -80,7 +80,7 @@ export class Actions {
   }
 }
 
-function say(text, kind) {
+function showOutcome(text, kind) {
   $('outcome').dataset.kind = kind;
   $('outcome').textContent = text;
 }

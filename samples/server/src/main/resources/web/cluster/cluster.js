@@ -1,28 +1,28 @@
 import { Actions } from './actions.js';
 import { Feed } from './feed.js';
 import { Group, Node } from './model.js';
-import { Ring, wordFor } from './ring.js';
-import { Logs, curve, element, lanes, number, short } from './charts.js';
+import { Ring, roleLabel } from './ring.js';
+import { Logs, curve, element, inWindow, lanes, number, short } from './charts.js';
 
 const $ = id => document.getElementById(id);
-const SLOW_EVERY = 1000;
-const GONE_AFTER = 8000;
+const CHART_INTERVAL_MILLIS = 1000;
+const GROUP_MISSING_TIMEOUT_MILLIS = 8000;
 const clock = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-digit', second: '2-digit' });
 
 const group = new Group();
 const ring = new Ring($('ring'));
-const logs = new Logs($('logs'), $('log-why'));
-const summaries = new Map(); // Of a node: its groups.
-const connections = new Map(); // Of a node: how it talks to the others.
+const logs = new Logs($('logs'), $('log-description'));
+const summaries = new Map(); // Group summaries by node id.
+const connections = new Map(); // Transport description by node id.
 const feeds = [];
-let wanted = new URLSearchParams(location.search).get('group') ?? localStorage.getItem('uitto-cluster-group') ?? '';
+let selectedGroup = new URLSearchParams(location.search).get('group') ?? localStorage.getItem('uitto-cluster-group') ?? '';
 let changed = true;
 let missingSince = 0;
 
-// The nodes' streams
+// Updates from the nodes
 
-/** Where the nodes are, as soon as whoever served this page answers. */
-async function whatThereIs() {
+/** Fetches the addresses of the nodes, retrying until the server of this page responds. */
+async function fetchNodes() {
   for (;;) {
     try {
       return await (await fetch('nodes')).json();
@@ -33,83 +33,83 @@ async function whatThereIs() {
 }
 
 async function start() {
-  const { nodes, hasActions } = await whatThereIs();
+  const { nodes, hasActions } = await fetchNodes();
   for (const { id, url } of nodes) {
     group.nodes.set(id, new Node(id, url));
     const feed = new Feed(id, url);
-    feed.addEventListener('news', ({ detail }) => onNews(id, detail));
-    feed.addEventListener('reach', () => onReach(feed));
+    feed.addEventListener('update', ({ detail }) => onUpdate(id, detail));
+    feed.addEventListener('reachability', () => onReachability(feed));
     feeds.push(feed);
   }
-  if (wanted) choose(wanted, false);
+  if (selectedGroup) selectGroup(selectedGroup, false);
   ring.place([...group.nodes.keys()]);
-  for (const feed of feeds) feed.watch(wanted);
+  for (const feed of feeds) feed.watch(selectedGroup);
   if (hasActions) new Actions(group);
 }
 
-function onNews(id, news) {
-  if (news.connections) {
-    connections.set(id, news.connections);
-    setText($('connections'), `Nodes and clients talk over ${[...new Set(connections.values())].join('; ')}.`);
+function onUpdate(id, update) {
+  if (update.connections) {
+    connections.set(id, update.connections);
+    setText($('connections'), `Transport: ${[...new Set(connections.values())].join('; ')}.`);
   }
-  if (news.groups) {
-    summaries.set(id, news.groups);
-    showGroupChoice();
-    settle();
+  if (update.groups) {
+    summaries.set(id, update.groups);
+    showGroupOptions();
+    selectDefaultGroup();
   }
-  if (news.group !== group.name) return;
+  if (update.group !== group.name) return;
   const node = group.nodes.get(id);
-  node.take(news, group.elections);
-  if (news.messages) ring.send(id, news.messages, group);
+  node.apply(update, group.elections);
+  if (update.messages) ring.send(id, update.messages, group);
   changed = true;
 }
 
-function onReach(feed) {
-  group.nodes.get(feed.id).reach(feed.answers);
-  if (!feed.answers) summaries.delete(feed.id);
+function onReachability(feed) {
+  group.nodes.get(feed.id).setResponsive(feed.responsive);
+  if (!feed.responsive) summaries.delete(feed.id);
   changed = true;
 }
 
-function choose(name, watch = true) {
-  wanted = name;
-  group.forget(name);
+function selectGroup(name, watch = true) {
+  selectedGroup = name;
+  group.reset(name);
   localStorage.setItem('uitto-cluster-group', name);
   if (watch) for (const feed of feeds) feed.watch(name);
-  showGroupChoice();
+  showGroupOptions();
   changed = true;
 }
 
-/** Without a group, or with one that no node has any more, it is the turn of the one in which most has happened. */
-function settle() {
+/** Selects the group with the highest commit index if none is selected, or if the selected summary no longer exists. */
+function selectDefaultGroup() {
   const all = allGroups();
-  if (all.length === 0 || all.some(one => one.name === group.name)) {
+  if (all.length === 0 || all.some(summary => summary.name === group.name)) {
     missingSince = 0;
     return;
   }
   missingSince ||= Date.now();
-  if (!group.name || Date.now() - missingSince > GONE_AFTER) {
-    choose(all.reduce((most, one) => (one.commit > most.commit ? one : most)).name);
+  if (!group.name || Date.now() - missingSince > GROUP_MISSING_TIMEOUT_MILLIS) {
+    selectGroup(all.reduce((best, summary) => (summary.commit > best.commit ? summary : best)).name);
   }
 }
 
-$('group').addEventListener('change', event => choose(event.target.value));
+$('group').addEventListener('change', event => selectGroup(event.target.value));
 
-// What is shown: what moves as it moves, the rest each second
+// Rendering: nodes, logs and status on every change, the rest once a second
 
-function showNow() {
+function renderChanges() {
   if (changed && !document.hidden) {
     changed = false;
     ring.show(group);
     logs.show(group, rate());
     showStatus();
   }
-  requestAnimationFrame(() => setTimeout(showNow, 80));
+  requestAnimationFrame(() => setTimeout(renderChanges, 80));
 }
 
-function showSlowly() {
+function renderCharts() {
   if (!document.hidden) {
-    changed = true; // Links break by silence, which is no news.
-    settle();
+    changed = true; // A broken link is detected by a timeout, not by an update.
+    selectDefaultGroup();
     showElections();
     $('timeline').replaceChildren(lanes(group, Math.max(320, $('timeline').clientWidth)));
     showRate();
@@ -122,92 +122,96 @@ function showSlowly() {
 const rate = () => group.rates.slice(-3).reduce((sum, point, i, all) => sum + point.rate / all.length, 0);
 
 function showStatus() {
-  const answering = [...group.nodes.values()].filter(node => node.answers).length;
+  const nodes = [...group.nodes.values()];
+  const responsive = nodes.filter(node => node.responsive).length;
   const leader = group.leader;
-  const total = group.nodes.size;
-  const leads = leader ? `${leader.id} leads term ${leader.status.term}` : 'no leader';
-  $('status').dataset.state = leader ? 'good' : 'waiting';
-  setText($('status-text'), `${leads} · ${answering} of ${total} nodes answer`);
+  const leadership = leader ? `${leader.id} is leader in term ${leader.status.term}` : 'no leader';
+  $('status').dataset.state = group.health;
+  setText($('status-text'), `${leadership} · ${responsive} of ${nodes.length} nodes up`);
   document.title = `${leader ? leader.id : 'no leader'} · Uitto cluster`;
-  tellStory(leader, answering, total);
+  showSummary(leader, responsive, nodes.length);
 }
 
-/** Says in words how things stand: for all, and aloud for who does not see it. */
-function tellStory(leader, answering, total) {
-  const silent = [...group.nodes.values()].filter(node => !node.answers).map(node => node.id);
-  const most = Math.floor(total / 2) + 1;
-  const away = silent.length === 0 ? '' : ` ${silent.length === 1 ? `Node ${silent[0]} does` : `Nodes ${silent.join(' and ')} do`} not answer`;
-  let story;
+/** Describes the state of the group in a sentence or two, which screen readers announce. */
+function showSummary(leader, responsive, total) {
+  const down = [...group.nodes.values()].filter(node => !node.responsive).map(node => node.id);
+  const quorum = Math.floor(total / 2) + 1;
+  const outage = down.length === 0 ? '' : ` ${down.length === 1 ? `Node ${down[0]} is` : `Nodes ${joinWithAnd(down)} are`} unresponsive.`;
+  let summary;
   if (leader) {
-    const votes = [...(group.elections.list.find(election => election.term === leader.status.term)?.votes ?? [])]
+    const voters = [...(group.elections.list.find(election => election.term === leader.status.term)?.votes ?? [])]
       .filter(([, candidate]) => candidate === leader.id).map(([voter]) => voter).sort();
-    const by = votes.length > 0 ? `, by the votes of ${inWords(votes)}` : '';
-    const rest = away ? `${away}; ${answering} of ${total} are enough to go on.` : ' All nodes are there.';
-    story = `Node ${leader.id} leads term ${leader.status.term}${by}.${rest}`;
-  } else if (answering < most) {
-    story = `There is no leader:${away}, and it takes ${most} of ${total} to go on. Nothing is lost; it waits.`;
+    const electedBy = voters.length > 0 ? `, elected by ${joinWithAnd(voters)}` : '';
+    const remaining = responsive >= quorum ? ` ${responsive} of ${total} nodes still form a quorum.` : '';
+    summary = `Node ${leader.id} is the leader in term ${leader.status.term}${electedBy}.${outage ? outage + remaining : ' All nodes are up.'}`;
+  } else if (responsive < quorum) {
+    summary = `There is no leader.${outage} The group is unavailable until ${quorum} of ${total} nodes are up. No committed entry is lost.`;
   } else {
-    story = `There is no leader.${away ? `${away}.` : ''} The others will elect one in about a second.`;
+    summary = `There is no leader.${outage} Waiting for an election.`;
   }
-  setText($('story'), story);
+  setText($('summary'), summary);
 }
 
-const inWords = list => (list.length < 2 ? list.join('') : `${list.slice(0, -1).join(', ')} and ${list.at(-1)}`);
+const joinWithAnd = list => (list.length < 2 ? list.join('') : `${list.slice(0, -1).join(', ')} and ${list.at(-1)}`);
 
-function setText(shown, text) {
-  if (shown.textContent !== text) shown.textContent = text;
+function setText(target, text) {
+  if (target.textContent !== text) target.textContent = text;
 }
 
 function showElections() {
   const list = group.elections.list.slice(0, 20).map(({ term, at, votes, leader, wonAt }) => {
-    const given = [...votes].sort().map(([voter, candidate]) => (voter === candidate ? `${voter} for itself` : `${voter} for ${candidate}`));
-    const what = leader ? `${leader} was elected` : 'nobody was elected';
+    const voteTexts = [...votes].sort().map(([voter, candidate]) => (voter === candidate ? `${voter} for itself` : `${voter} for ${candidate}`));
+    const result = leader ? `${leader} elected leader` : 'no leader elected';
     return element('li', {},
       element('span', { class: 'term' }, `term ${term}`),
-      element('div', {}, what, element('div', { class: 'votes' }, given.length ? `votes: ${given.join(', ')}` : 'votes not seen')),
+      element('div', {}, result, element('div', { class: 'votes' }, voteTexts.length ? `votes: ${voteTexts.join(', ')}` : 'no votes recorded')),
       element('time', { datetime: new Date(wonAt ?? at).toISOString() }, clock.format(wonAt ?? at)));
   });
-  $('elections').replaceChildren(...(list.length ? list : [element('li', { class: 'nothing' }, 'None seen yet.')]));
+  $('elections').replaceChildren(...(list.length ? list : [element('li', { class: 'empty' }, 'No elections recorded.')]));
 }
 
 function showRate() {
-  const points = group.rates.map(point => ({ at: point.at, value: point.rate }));
+  const points = inWindow(group.rates.map(point => ({ at: point.at, value: point.rate })));
   setText($('rate-now'), short(rate()));
-  const most = Math.max(0, ...points.map(point => point.value));
+  const peak = Math.max(0, ...points.map(point => point.value));
   $('rate').replaceChildren(
-    curve(points, { label: `Committed entries a second over the last three minutes, at most ${number(most)}` }),
-    element('div', { class: 'range' }, element('span', {}, '3 min ago'), element('span', {}, `at most ${short(most)}/s`), element('span', {}, 'now')));
+    curve(points, { label: `Committed entries per second over the last 3 minutes, peak ${number(peak)}` }),
+    element('div', { class: 'range' }, element('span', {}, '3 min ago'), element('span', { id: 'rate-peak' }, `peak ${short(peak)}/s`), element('span', {}, 'now')));
 }
 
 function showPeers() {
   const leader = group.leader;
   const peers = leader?.status.peers ?? [];
-  $('peers').replaceChildren(...(peers.length ? peers.map(peer => peerCard(leader, peer)) : [element('p', { class: 'nothing' }, 'Only a leader knows.')]));
+  $('peers').replaceChildren(...(peers.length ? peers.map(peer => peerCard(leader, peer)) : [element('p', { class: 'empty' }, leader ? 'No followers.' : 'No leader.')]));
 }
+
+const REPLICATION_MODES = { probe: 'probing for the last matching entry', replicate: 'replicating', snapshot: 'fetching a snapshot' };
+const VOTING_STATUSES = { counts: '', restarted: ', restarted', newcomer: ', rejoining (non-voting)', forgetful: ', has lost acknowledged data' };
 
 function peerCard(leader, peer) {
-  const own = leader.samples.filter(sample => sample.peers[peer.id]);
-  const lag = own.map(sample => ({ at: sample.at, value: sample.peers[peer.id][1] }));
-  const through = own.slice(1).map((sample, i) => ({
+  // A new leader's match index is 0 until the peer replies. Such samples would show as spikes of the whole log's length.
+  const samples = leader.samples.filter(sample => sample.peers[peer.id]?.[0] > 0);
+  const lags = samples.map(sample => ({ at: sample.at, value: sample.peers[peer.id][1] }));
+  const rates = samples.slice(1).map((sample, i) => ({
     at: sample.at,
-    value: Math.max(0, sample.peers[peer.id][0] - own[i].peers[peer.id][0]) / Math.max(.2, (sample.at - own[i].at) / 1000),
+    value: Math.max(0, sample.peers[peer.id][0] - samples[i].peers[peer.id][0]) / Math.max(.2, (sample.at - samples[i].at) / 1000),
   }));
-  const measured = (leader.latency.get(peer.id) ?? []).map(({ at, stored, heartbeat }) => ({ at, value: (stored ?? heartbeat) / 1000 }));
-  const millis = measured.at(-1)?.value;
+  const latencies = (leader.latency.get(peer.id) ?? []).map(({ at, stored, heartbeat }) => ({ at, value: (stored ?? heartbeat) / 1000 }));
+  const millis = latencies.at(-1)?.value;
   const figure = (title, value, unit, points) => element('div', {},
     element('dt', {}, title), element('dd', {}, element('b', {}, value), element('span', {}, ` ${unit}`),
-      curve(points, { height: 30, calm: true, label: `${title} of ${peer.id} over the last three minutes: now ${value} ${unit}` })));
-  const mode = { probe: 'looks where the logs agree', replicate: 'is sent entries ahead', snapshot: 'fetches a snapshot' }[peer.mode];
-  const standing = { counts: '', restarted: ', has started anew', newcomer: ', a newcomer without a vote', forgetful: ', has lost its log' }[peer.standing];
-  return element('div', { class: 'peer' },
-    element('h3', {}, peer.id, element('span', {}, `${mode}${standing}`)),
+      curve(inWindow(points), { height: 30, secondary: true, label: `${title} of ${peer.id} over the last 3 minutes: now ${value} ${unit}` })));
+  const lag = group.lagOf(peer);
+  const state = group.nodes.get(peer.id)?.responsive === false ? 'unresponsive' : REPLICATION_MODES[peer.mode];
+  return element('div', { class: 'peer', 'data-peer': peer.id },
+    element('h3', {}, peer.id, element('span', {}, `${state}${VOTING_STATUSES[peer.standing]}`)),
     element('dl', {},
-      figure('Behind', short(peer.lag), 'entries', lag),
-      figure('Latency', millis === undefined ? '–' : millis.toFixed(millis < 10 ? 1 : 0), 'ms', measured),
-      figure('Throughput', short(through.at(-1)?.value ?? 0), '/s', through)));
+      figure('Lag', lag ? `${lag.isEstimate ? '~' : ''}${short(lag.entries)}` : '–', 'entries', lags),
+      figure('Latency', millis === undefined ? '–' : millis.toFixed(millis < 10 ? 1 : 0), 'ms', latencies),
+      figure('Throughput', short(peer.match > 0 ? rates.at(-1)?.value ?? 0 : 0), '/s', rates)));
 }
 
-const AT_REST = 'Nothing has happened in this group for a while, so its nodes say nothing until something does. They watch each other for all such groups at once.';
+const QUIESCENT_HINT = 'This group is idle and sends no heartbeats until it is used again. The nodes monitor each other once for all quiescent groups.';
 
 function showDetails() {
   const head = ['Node', 'Role', 'Term', 'Voted for', 'Leader', 'Entries', 'On disk', 'Committed', 'Applied', 'Snapshot', 'Disk'];
@@ -222,34 +226,34 @@ function showDetails() {
       count(s.durable), count(s.commit), count(s.applied), s.snapshot ? number(s.snapshot) : '–', disk];
     rows.push(element('tr', {},
       element('th', { scope: 'row' }, node.id),
-      element('td', {}, element('span', { class: 'role-word', 'data-role': node.role }, wordFor(node.role)),
-        ...(s.quiescent ? [element('span', { title: AT_REST }, ' at rest')] : [])),
+      element('td', {}, element('span', { class: 'role-badge', 'data-role': node.role }, roleLabel(node.role)),
+        ...(s.quiescent ? [element('span', { title: QUIESCENT_HINT }, ' quiescent')] : [])),
       ...values.map((text, i) => element('td', { class: numeric.has(head[i + 2]) ? 'number' : '' }, String(text)))));
-    if (s.trouble) rows.push(element('tr', { class: 'trouble' }, element('td', { colspan: head.length }, s.trouble)));
+    if (s.trouble) rows.push(element('tr', { class: 'error' }, element('td', { colspan: head.length }, s.trouble)));
   }
   $('details').replaceChildren(
     element('thead', {}, element('tr', {}, ...head.map(title => element('th', { scope: 'col', class: numeric.has(title) ? 'number' : '' }, title)))),
     element('tbody', {}, ...rows));
 }
 
-/** Every group that any node has, with the word of the one that leads it. */
+/** Returns the groups of all nodes, preferring the summary with the highest term, and then the leader's. */
 function allGroups() {
   const all = new Map();
   for (const list of summaries.values()) {
-    for (const one of list) {
-      const known = all.get(one.name);
-      if (!known || one.term > known.term || (one.term === known.term && one.role === 'leader')) all.set(one.name, one);
+    for (const summary of list) {
+      const known = all.get(summary.name);
+      if (!known || summary.term > known.term || (summary.term === known.term && summary.role === 'leader')) all.set(summary.name, summary);
     }
   }
   return [...all.values()].sort((a, b) => a.name.localeCompare(b.name));
 }
 
-let choices = '';
-function showGroupChoice() {
-  const names = allGroups().map(one => one.name);
+let renderedOptions = '';
+function showGroupOptions() {
+  const names = allGroups().map(summary => summary.name);
   const key = JSON.stringify([names, group.name]);
-  if (key === choices) return;
-  choices = key;
+  if (key === renderedOptions) return;
+  renderedOptions = key;
   if (group.name && !names.includes(group.name)) names.unshift(group.name);
   $('group').replaceChildren(...names.map(name => element('option', { value: name, selected: name === group.name }, name)));
 }
@@ -258,18 +262,18 @@ function showGroups() {
   const focused = document.activeElement?.dataset?.group;
   const head = element('thead', {}, element('tr', {},
     ...['Group', 'Leader', 'Members', 'Term', 'Committed'].map((title, i) => element('th', { scope: 'col', class: i > 2 ? 'number' : '' }, title))));
-  const rows = allGroups().map(one => {
-    const button = element('button', { class: 'as-link', type: 'button', 'data-group': one.name }, one.name);
-    button.addEventListener('click', () => { choose(one.name); scrollTo({ top: 0 }); });
-    return element('tr', { 'aria-current': String(one.name === group.name) },
-      element('td', {}, button), element('td', {}, one.leader ?? 'none'), element('td', {}, one.members ?? '–'),
-      element('td', { class: 'number' }, number(one.term)), element('td', { class: 'number' }, number(one.commit)));
+  const rows = allGroups().map(summary => {
+    const button = element('button', { class: 'as-link', type: 'button', 'data-group': summary.name }, summary.name);
+    button.addEventListener('click', () => { selectGroup(summary.name); scrollTo({ top: 0 }); });
+    return element('tr', { 'aria-current': String(summary.name === group.name) },
+      element('td', {}, button), element('td', {}, summary.leader ?? 'none'), element('td', {}, summary.members ?? '–'),
+      element('td', { class: 'number' }, number(summary.term)), element('td', { class: 'number' }, number(summary.commit)));
   });
   $('groups').replaceChildren(head, element('tbody', {}, ...rows));
   if (focused) $('groups').querySelector(`[data-group="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
 }
 
-// Colours
+// Theme
 
 const applyTheme = theme => {
   if (theme) document.documentElement.dataset.theme = theme;
@@ -284,6 +288,6 @@ $('theme').addEventListener('click', () => {
 });
 
 await start();
-showNow();
-showSlowly();
-setInterval(showSlowly, SLOW_EVERY);
+renderChanges();
+renderCharts();
+setInterval(renderCharts, CHART_INTERVAL_MILLIS);

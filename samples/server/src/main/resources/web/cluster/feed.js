@@ -1,28 +1,28 @@
-// The stream of one node: connected again for ever, and known to be silent when it is.
+// The WebSocket to one node. Reconnects indefinitely and detects when the node is unresponsive.
 
-const SILENT_AFTER = 2500;
-const GIVE_UP_AFTER = 12_000;
-const PAUSE = 700;
+const UNRESPONSIVE_AFTER_MILLIS = 2500;
+const RECONNECT_AFTER_MILLIS = 12_000;
+const RETRY_DELAY_MILLIS = 700;
 
 export class Feed extends EventTarget {
   #url;
   #group = '';
   #socket = null;
-  #heardAt = 0;
+  #receivedAt = 0;
   #openedAt = 0;
   #retry = 0;
-  #answers = false;
+  #responsive = false;
 
   constructor(id, url) {
     super();
     this.id = id;
     this.#url = url;
-    setInterval(() => this.#watch(), 250);
+    setInterval(() => this.#checkTimeouts(), 250);
   }
 
-  get answers() { return this.#answers; }
+  get responsive() { return this.#responsive; }
 
-  /** Watches another group: the stream begins anew. */
+  /** Reconnects to receive the updates of another group. */
   watch(group) {
     this.#group = group;
     this.#connect();
@@ -37,33 +37,33 @@ export class Feed extends EventTarget {
     const socket = new WebSocket(url);
     this.#socket = socket;
     this.#openedAt = Date.now();
-    this.#heardAt = 0;
+    this.#receivedAt = 0;
     old?.close();
     socket.onmessage = event => {
       if (socket !== this.#socket) return;
-      const isFirst = this.#heardAt === 0;
-      this.#heardAt = Date.now();
-      this.#say(true);
-      this.dispatchEvent(new CustomEvent('news', { detail: { ...JSON.parse(event.data), isFirst } }));
+      const isFirst = this.#receivedAt === 0;
+      this.#receivedAt = Date.now();
+      this.#setResponsive(true);
+      this.dispatchEvent(new CustomEvent('update', { detail: { ...JSON.parse(event.data), isFirst } }));
     };
     socket.onclose = () => {
       if (socket !== this.#socket) return;
-      this.#say(false);
-      this.#retry = setTimeout(() => this.#connect(), PAUSE * (0.7 + Math.random() * 0.6));
+      this.#setResponsive(false);
+      this.#retry = setTimeout(() => this.#connect(), RETRY_DELAY_MILLIS * (0.7 + Math.random() * 0.6));
     };
   }
 
-  #watch() {
+  #checkTimeouts() {
     if (!this.#socket) return;
-    const silentFor = Date.now() - (this.#heardAt || this.#openedAt);
-    if (silentFor > SILENT_AFTER) this.#say(false);
-    // A node that was only paused goes on where it was, so its connection is kept for a while.
-    if (silentFor > GIVE_UP_AFTER) this.#connect();
+    const idleMillis = Date.now() - (this.#receivedAt || this.#openedAt);
+    if (idleMillis > UNRESPONSIVE_AFTER_MILLIS) this.#setResponsive(false);
+    // A paused node resumes on the same connection, so wait longer before reconnecting.
+    if (idleMillis > RECONNECT_AFTER_MILLIS) this.#connect();
   }
 
-  #say(answers) {
-    if (answers === this.#answers) return;
-    this.#answers = answers;
-    this.dispatchEvent(new Event('reach'));
+  #setResponsive(responsive) {
+    if (responsive === this.#responsive) return;
+    this.#responsive = responsive;
+    this.dispatchEvent(new Event('reachability'));
   }
 }

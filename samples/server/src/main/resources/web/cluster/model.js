@@ -1,147 +1,145 @@
-// What is known of one group, gathered from the nodes' streams.
+// The state of one group, merged from the updates of all nodes.
 
 export const MINUTES = 3;
-const KEEP_MILLIS = (MINUTES * 60 + 20) * 1000;
-const BROKEN_AFTER = 1500;
+const RETENTION_MILLIS = (MINUTES * 60 + 20) * 1000;
+const LINK_TIMEOUT_MILLIS = 1500;
 
-/** One node's part in the group. */
+/** One node's replica of the group. */
 export class Node {
   constructor(id, url) {
     this.id = id;
     this.url = url;
-    this.answers = false;
-    this.silentSince = Date.now();
-    this.forget();
+    this.responsive = false;
+    this.reset();
   }
 
-  /** Begins anew, for another group. */
-  forget() {
+  /** Clears the state when another group is selected. */
+  reset() {
     this.status = null;
-    this.turns = []; // Where a term ends in the log: [index, term].
-    this.stays = []; // What it was, and from when to when: {from, to, role, term, leader}.
+    this.termEnds = []; // The last index of each term: [index, term].
+    this.periods = []; // Role history: {from, to, role, term, leader}.
     this.samples = []; // {at, commit, peers: {id: [match, lag]}}
-    this.latency = new Map(); // Of a peer: [{at, stored, heartbeat}], in microseconds.
-    this.silences = []; // {from, to}
-    this.seen = new Map(); // Of a peer: when messages were last sent to it and received from it.
+    this.latency = new Map(); // By peer: [{at, stored, heartbeat}], in microseconds.
+    this.outages = []; // {from, to}
+    this.traffic = new Map(); // By peer: when a message was last sent and received.
   }
 
-  get role() { return this.answers ? (this.status?.role ?? 'starting') : 'silent'; }
+  get role() { return this.responsive ? (this.status?.role ?? 'starting') : 'unresponsive'; }
 
-  reach(answers) {
-    this.answers = answers;
+  setResponsive(responsive) {
+    this.responsive = responsive;
     const now = Date.now();
-    const last = this.silences.at(-1);
-    if (answers) {
+    const last = this.outages.at(-1);
+    if (responsive) {
       if (last && !last.to) last.to = now;
     } else {
-      this.silentSince = now;
-      if (!last || last.to) this.silences.push({ from: now, to: 0 });
-      this.#endStay(now);
-      this.seen.clear();
+      if (!last || last.to) this.outages.push({ from: now, to: 0 });
+      this.#endPeriod(now);
+      this.traffic.clear();
     }
   }
 
-  take(news, elections) {
-    const shift = this.#shift(news);
-    for (const happening of news.happenings ?? []) this.#happened(happening, shift, elections);
-    if (news.status) this.#is(news.status);
-    if (news.log && this.status) this.#logIs(news.log);
-    for (const sample of news.samples ?? []) this.#sampled({ ...sample, at: sample.at + shift });
-    for (const [peer, latency] of Object.entries(news.latency ?? {})) {
+  apply(update, elections) {
+    const offset = this.#clockOffsetFor(update);
+    for (const event of update.happenings ?? []) this.#onElectionEvent(event, offset, elections);
+    if (update.status) this.#onStatus(update.status);
+    if (update.log && this.status) this.#onLog(update.log);
+    for (const sample of update.samples ?? []) this.#onSample({ ...sample, at: sample.at + offset });
+    for (const [peer, latency] of Object.entries(update.latency ?? {})) {
       const list = this.latency.get(peer) ?? [];
       list.push({ at: Date.now(), ...latency });
       this.latency.set(peer, trimmed(list));
     }
-    for (const [direction, peer, , , count] of news.messages ?? []) this.#saw(direction, peer, count);
+    for (const [direction, peer, , , count] of update.messages ?? []) this.#onMessages(direction, peer, count);
   }
 
-  /** What is to be added to the node's clock to have this browser's. */
-  #shift(news) {
-    if (news.isFirst || this.clockShift === undefined) this.clockShift = Date.now() - news.at;
-    return this.clockShift;
+  /** Returns the offset from the node's clock to the browser's. */
+  #clockOffsetFor(update) {
+    if (update.isFirst || this.clockOffset === undefined) this.clockOffset = Date.now() - update.at;
+    return this.clockOffset;
   }
 
-  #happened({ at, term, role, leader, votedFor }, shift, elections) {
-    const when = at + shift;
+  #onElectionEvent({ at, term, role, leader, votedFor }, offset, elections) {
+    const when = at + offset;
     if (votedFor) {
       elections.voted(term, this.id, votedFor, when);
       return;
     }
-    const last = this.stays.at(-1);
-    if (last && when <= last.from) return; // Told again, by a stream that began anew.
-    this.#endStay(when);
-    this.stays.push({ from: when, to: 0, role, term, leader });
-    this.stays = this.stays.filter(stay => !stay.to || Date.now() - stay.to < KEEP_MILLIS);
+    const last = this.periods.at(-1);
+    if (last && when <= last.from) return; // A duplicate, resent after a reconnect.
+    this.#endPeriod(when);
+    this.periods.push({ from: when, to: 0, role, term, leader });
+    this.periods = this.periods.filter(period => !period.to || Date.now() - period.to < RETENTION_MILLIS);
     if (leader) elections.won(term, leader, when);
     if (this.status) Object.assign(this.status, { role, term, leader, votedFor: term === this.status.term ? this.status.votedFor : null });
     if (this.status && role !== 'leader') this.status.peers = [];
   }
 
-  #endStay(when) {
-    const last = this.stays.at(-1);
+  #endPeriod(when) {
+    const last = this.periods.at(-1);
     if (last && !last.to) last.to = when;
   }
 
-  #is(status) {
+  #onStatus(status) {
     this.status = status;
-    if (this.turns.length === 0 && status.first > 1) this.turns.push([status.first - 1, status.firstTerm]);
-    const last = this.stays.at(-1);
-    if (!last || last.to) this.stays.push({ from: Date.now(), to: 0, role: status.role, term: status.term, leader: status.leader });
+    if (this.termEnds.length === 0 && status.first > 1) this.termEnds.push([status.first - 1, status.firstTerm]);
+    const last = this.periods.at(-1);
+    if (!last || last.to) this.periods.push({ from: Date.now(), to: 0, role: status.role, term: status.term, leader: status.leader });
   }
 
-  #logIs({ last: [index, term], durable, commit, turns }) {
-    for (const turn of turns) this.turns.push(turn);
-    // What was cut off is not there any more, so no earlier term reaches beyond.
-    this.turns = this.turns.map(([end, of]) => [of < term ? Math.min(end, index - 1) : end, of]).slice(-200);
+  #onLog({ last: [index, term], durable, commit, turns }) {
+    for (const termEnd of turns) this.termEnds.push(termEnd);
+    // After a truncation, earlier terms must end before the new last entry.
+    this.termEnds = this.termEnds.map(([end, of]) => [of < term ? Math.min(end, index - 1) : end, of]).slice(-200);
     Object.assign(this.status, { last: index, lastTerm: term, durable, commit });
   }
 
-  #sampled(sample) {
+  #onSample(sample) {
     if (this.samples.length > 0 && sample.at <= this.samples.at(-1).at) return;
     this.samples = trimmed([...this.samples, sample]);
   }
 
-  #saw(direction, peer, count) {
+  #onMessages(direction, peer, count) {
     const now = Date.now();
-    const seen = this.seen.get(peer) ?? { sentAt: 0, sendsSince: 0, receivedAt: 0, received: 0 };
+    const traffic = this.traffic.get(peer) ?? { sentAt: 0, sendingSince: 0, receivedAt: 0, received: 0 };
     if (direction === 'sent') {
-      if (now - seen.sentAt > BROKEN_AFTER) seen.sendsSince = now;
-      seen.sentAt = now;
+      if (now - traffic.sentAt > LINK_TIMEOUT_MILLIS) traffic.sendingSince = now;
+      traffic.sentAt = now;
     } else {
-      seen.receivedAt = now;
-      seen.received += count;
+      traffic.receivedAt = now;
+      traffic.received += count;
     }
-    this.seen.set(peer, seen);
+    this.traffic.set(peer, traffic);
   }
 
-  /** The term of an entry of its log, as far as it can be told. */
+  /** Returns the term of a log entry, as far as the recorded term boundaries show it. */
   termAt(index) {
-    const turn = this.turns.find(([end]) => end >= index);
-    return turn ? turn[1] : this.status.lastTerm;
+    const termEnd = this.termEnds.find(([end]) => end >= index);
+    return termEnd ? termEnd[1] : this.status.lastTerm;
   }
 }
 
 const trimmed = list => {
-  const oldest = Date.now() - KEEP_MILLIS;
+  const oldest = Date.now() - RETENTION_MILLIS;
   const first = list.findIndex(item => item.at >= oldest);
   return first > 0 ? list.slice(first) : list;
 };
 
-/** Who was elected when, and by whom. */
+/** The winner, time and votes of each election. */
 export class Elections {
   #terms = new Map();
 
-  forget() { this.#terms.clear(); }
+  reset() { this.#terms.clear(); }
 
-  voted(term, voter, candidate, at) { this.#of(term, at).votes.set(voter, candidate); }
+  voted(term, voter, candidate, at) { this.#forTerm(term, at).votes.set(voter, candidate); }
 
   won(term, leader, at) {
-    const election = this.#of(term, at);
+    const election = this.#forTerm(term, at);
     election.leader = leader;
     election.wonAt = Math.min(election.wonAt ?? at, at);
   }
 
-  #of(term, at) {
+  #forTerm(term, at) {
     if (!this.#terms.has(term)) this.#terms.set(term, { term, at, votes: new Map(), leader: null });
     const election = this.#terms.get(term);
     election.at = Math.min(election.at, at);
@@ -149,7 +147,7 @@ export class Elections {
     return election;
   }
 
-  /** The newest first. */
+  /** The elections, newest first. */
   get list() { return [...this.#terms.values()].sort((a, b) => b.term - a.term); }
 }
 
@@ -159,27 +157,44 @@ export class Group {
   elections = new Elections();
   name = '';
 
-  /** The node that leads the highest term that anyone says to lead. */
+  /** The responsive leader with the highest term, or null. */
   get leader() {
     const leaders = [...this.nodes.values()].filter(node => node.role === 'leader');
     return leaders.sort((a, b) => b.status.term - a.status.term)[0] ?? null;
   }
 
+  /** 'good' if there is a leader and no node is down or halted, 'degraded' if one is, 'unavailable' without a leader. */
+  get health() {
+    if (!this.leader) return 'unavailable';
+    return [...this.nodes.values()].some(node => !node.responsive || node.role === 'halted') ? 'degraded' : 'good';
+  }
+
   get term() { return Math.max(0, ...[...this.nodes.values()].map(node => node.status?.term ?? 0)); }
-  get last() { return Math.max(0, ...[...this.nodes.values()].map(node => (node.answers && node.status?.last) || 0)); }
+  get last() { return Math.max(0, ...[...this.nodes.values()].map(node => (node.responsive && node.status?.last) || 0)); }
   get commit() { return Math.max(0, ...[...this.nodes.values()].map(node => node.status?.commit ?? 0)); }
 
-  /** Whether what one node sends does not arrive at the other, though both are there. */
+  /**
+   * Returns how far one of the leader's peers is behind, as {entries, isEstimate}, or null if that is unknown.
+   * Until a peer replies to a new leader, the leader reports its whole log as the lag (see PeerStatus.isMatchKnown).
+   * The lag is then estimated from the commit index that the peer itself last reported to this page.
+   */
+  lagOf(peer) {
+    if (peer.match > 0 || peer.mode !== 'probe') return { entries: peer.lag, isEstimate: false };
+    const reported = this.nodes.get(peer.id)?.status;
+    return reported ? { entries: Math.max(0, this.leader.status.last - reported.commit), isEstimate: true } : null;
+  }
+
+  /** Whether messages from one node do not arrive at the other, although both are responsive. */
   isBroken(from, to) {
     const sender = this.nodes.get(from);
     const receiver = this.nodes.get(to);
-    if (!sender?.answers || !receiver?.answers) return false;
-    const sent = sender.seen.get(to);
-    if (!sent || Date.now() - sent.sentAt > BROKEN_AFTER || Date.now() - sent.sendsSince < BROKEN_AFTER) return false;
-    return Date.now() - (receiver.seen.get(from)?.receivedAt ?? 0) > BROKEN_AFTER;
+    if (!sender?.responsive || !receiver?.responsive) return false;
+    const sent = sender.traffic.get(to);
+    if (!sent || Date.now() - sent.sentAt > LINK_TIMEOUT_MILLIS || Date.now() - sent.sendingSince < LINK_TIMEOUT_MILLIS) return false;
+    return Date.now() - (receiver.traffic.get(from)?.receivedAt ?? 0) > LINK_TIMEOUT_MILLIS;
   }
 
-  /** Committed entries a second, over the last minutes: [{at, rate}]. */
+  /** Committed entries per second over the retained samples: [{at, rate}]. */
   get rates() {
     const commits = new Map();
     for (const node of this.nodes.values()) {
@@ -200,9 +215,9 @@ export class Group {
     }).slice(1);
   }
 
-  forget(name) {
+  reset(name) {
     this.name = name;
-    this.elections.forget();
-    for (const node of this.nodes.values()) node.forget();
+    this.elections.reset();
+    for (const node of this.nodes.values()) node.reset();
   }
 }

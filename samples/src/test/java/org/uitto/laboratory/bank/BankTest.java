@@ -61,21 +61,21 @@ class BankTest {
         assumeTrue(whyNoBrowser.isEmpty(), () -> whyNoBrowser.orElse(""));
         try (Browser browser = Browser.start()) {
             browser.openWhenServed(page.url());
-            browser.await("document.getElementById('story').dataset.state == 'good'");
+            browser.await("document.getElementById('summary').dataset.state == 'good'");
             assertEquals("200,000", browser.text("document.getElementById('money').textContent"));
             assertEquals("" + KILLS, browser.text("document.getElementById('kills').textContent"));
             assertEquals(ACCOUNTS, browser.number("document.getElementById('accounts').children.length"));
             assertTrue(
-                    browser.text("document.getElementById('news').textContent").contains("node a has left"));
+                    browser.text("document.getElementById('events').textContent").contains("node a has left"));
             String pictures = System.getProperty("uitto.pictures", "");
             if (!pictures.isEmpty()) {
-                browser.screenshots(Path.of("..").resolve(pictures), "bank", 1180, 860);
+                browser.screenshot(Path.of("..").resolve(pictures).resolve("bank-light.png"), 1180, 860);
             }
 
             results.counted(List.of(1L));
 
             browser.await(
-                    "document.getElementById('story').textContent.includes('found a total of 1, but 200000 were deposited')");
+                    "document.getElementById('summary').textContent.includes('found a total of 1, but 200000 were deposited')");
             assertEquals(List.of(), browser.errors());
         }
     }

@@ -77,20 +77,6 @@ public final class Browser implements AutoCloseable {
         return new Browser(new ChromeDriver(service, options));
     }
 
-    /** Emulates a color scheme and a viewport size in CSS pixels. */
-    void emulate(boolean dark, int width, int height) {
-        driver.executeCdpCommand(
-                "Emulation.setEmulatedMedia",
-                Map.of(
-                        "features",
-                        List.of(
-                                Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"),
-                                Map.of("name", "prefers-reduced-motion", "value", "no-preference"))));
-        driver.executeCdpCommand(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
-    }
-
     void open(String url) {
         driver.get(url);
     }
@@ -163,25 +149,23 @@ public final class Browser implements AutoCloseable {
                 .toList();
     }
 
-    /** Saves a screenshot. */
-    void screenshot(Path file) throws IOException {
+    /** Saves a screenshot in light mode, with a viewport of the given size in CSS pixels. */
+    public void screenshot(Path file, int width, int height) throws IOException {
+        driver.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of(
+                        "features",
+                        List.of(
+                                Map.of("name", "prefers-color-scheme", "value", "light"),
+                                Map.of("name", "prefers-reduced-motion", "value", "no-preference"))));
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        await("document.fonts.status == 'loaded'");
+        // Charts adapt to the new size when they are redrawn, once a second.
+        LockSupport.parkNanos(Duration.ofMillis(1500).toNanos());
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
-    }
-
-    /** Saves screenshots in light and dark mode, at the given size and at a phone's size. */
-    public void screenshots(Path folder, String name, int width, int height) throws IOException {
-        for (boolean dark : List.of(false, true)) {
-            String colours = dark ? "-dark" : "-light";
-            emulate(dark, width, height);
-            await("document.fonts.status == 'loaded'");
-            LockSupport.parkNanos(Duration.ofMillis(1500)
-                    .toNanos()); // Charts that are redrawn every second have been resized by then.
-            screenshot(folder.resolve(name + colours + ".png"));
-            emulate(dark, 390, 780);
-            LockSupport.parkNanos(Duration.ofMillis(1500).toNanos());
-            screenshot(folder.resolve(name + "-phone" + colours + ".png"));
-        }
     }
 
     @Override

@@ -88,13 +88,13 @@ class DemoPagesTest {
                 "document.getElementById('text').value = arguments[0];"
                         + " document.getElementById('composer').requestSubmit()",
                 text);
-        browser.await("document.getElementById('held').children.length == 0"
+        browser.await("document.getElementById('pending').children.length == 0"
                 + " && document.getElementById('log').textContent.includes('" + text + "')");
     }
 
     /** Waits until three nodes respond and the leader is in contact with both followers. */
     private static void awaitHealthy(Browser browser) {
-        browser.await("/^[abc] leads.*3 of 3/.test(document.getElementById('status-text').textContent)"
+        browser.await("/^[abc] is leader.*3 of 3/.test(document.getElementById('status-text').textContent)"
                 + " && document.querySelectorAll('#ring .node[data-role=follower]').length == 2"
                 + " && document.querySelectorAll('#peers .peer').length == 2"
                 + " && document.querySelectorAll('#ring .link.broken').length == 0");
@@ -102,20 +102,20 @@ class DemoPagesTest {
 
     private static String leader(Browser browser) {
         browser.await(
-                "window.leads = (/^([abc]) leads/.exec(document.getElementById('status-text').textContent) || [])[1]");
+                "window.leads = (/^([abc]) is leader/.exec(document.getElementById('status-text').textContent) || [])[1]");
         return browser.text("window.leads");
     }
 
     private static void awaitLeaderOtherThan(Browser browser, String last) {
-        browser.await("/^[abc] leads/.test(document.getElementById('status-text').textContent)"
-                + " && !document.getElementById('status-text').textContent.startsWith('" + last + " leads')");
+        browser.await("/^[abc] is leader/.test(document.getElementById('status-text').textContent)"
+                + " && !document.getElementById('status-text').textContent.startsWith('" + last + " is leader')");
     }
 
     private static void click(Browser browser, String action, String target) {
         String button = "document.querySelector('[data-act=\"" + action + " " + target + "\"]')";
         browser.await(button);
         browser.run(button + ".click()");
-        browser.await("document.getElementById('outcome').dataset.kind == 'news' && !" + button);
+        browser.await("document.getElementById('outcome').dataset.kind == 'info' && !" + button);
     }
 
     @Test
@@ -127,8 +127,8 @@ class DemoPagesTest {
             String first = leader(page);
             click(page, "kill", first);
             awaitLeaderOtherThan(page, first);
-            page.await("document.getElementById('story').textContent.includes('Node " + first
-                    + " does not answer; 2 of 3 are enough to go on.')");
+            page.await("document.getElementById('summary').textContent.includes('Node " + first
+                    + " is unresponsive. 2 of 3 nodes still form a quorum.')");
             say(chat, "one is gone");
             click(page, "restart", first);
             awaitHealthy(page);
@@ -207,9 +207,8 @@ class DemoPagesTest {
                 awaitHealthy(page);
             }
             shown.await("document.querySelectorAll('#logs .committed').length > 60");
-            shown.screenshots(folder, "cluster", 1240, 960);
-            page.emulate(false, 1240, 1240);
-            page.screenshot(folder.resolve("cluster-demo-light.png"));
+            shown.screenshot(folder.resolve("cluster-light.png"), 1240, 960);
+            page.screenshot(folder.resolve("cluster-demo-light.png"), 1240, 1240);
         }
     }
 }

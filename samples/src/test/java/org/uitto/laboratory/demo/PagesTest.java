@@ -36,6 +36,7 @@ import org.uitto.tools.commandline.ActorSystems;
 class PagesTest {
     private static final String ROOM = "chat-room-lobby";
     private static final int EACH = 100;
+    private static final String HEALTH = "document.getElementById('status').dataset.state";
 
     private static @Nullable LocalCluster started;
     private static @Nullable ActorSystem<Void> client;
@@ -163,7 +164,7 @@ class PagesTest {
 
             for (Browser browser : browsers) {
                 browser.await("all messages are shown", () -> texts(browser).size() >= 3 * EACH);
-                browser.await("document.getElementById('held').children.length == 0");
+                browser.await("document.getElementById('pending').children.length == 0");
             }
             List<String> order = texts(a);
             assertEquals(3 * EACH, order.size(), order.toString());
@@ -198,8 +199,8 @@ class PagesTest {
             cluster().kill("b");
             say(browser, "held over the move");
 
-            browser.await("/node [ac]/i.test(document.getElementById('status-text').textContent)");
-            browser.await("document.getElementById('held').children.length == 0"
+            browser.await("/^Connected to node [ac]/.test(document.getElementById('status-text').textContent)");
+            browser.await("document.getElementById('pending').children.length == 0"
                     + " && document.getElementById('log').textContent.includes('held over the move')");
             assertEquals(
                     1,
@@ -249,19 +250,24 @@ class PagesTest {
                 Browser browser = Browser.start()) {
             browser.await("all follow a leader", () -> allFollow(ROOM));
             String leader = openAtAFollower(browser);
+            browser.await(HEALTH + " == 'good'");
+            browser.await(reportedCommitIndex(leader) + " > 0");
             try {
                 cluster().kill(leader);
 
-                browser.await("/^[abc] leads/.test(document.getElementById('status-text').textContent)"
-                        + " && !document.getElementById('status-text').textContent.startsWith('" + leader + " leads')"
+                browser.await("/^[abc] is leader/.test(document.getElementById('status-text').textContent)"
+                        + " && !document.getElementById('status-text').textContent.startsWith('" + leader + " is leader')"
                         + " && document.getElementById('status-text').textContent.includes('2 of 3')");
-                browser.await("document.getElementById('story').textContent.includes('Node " + leader
-                        + " does not answer; 2 of 3 are enough to go on.')");
+                browser.await("document.getElementById('summary').textContent.includes('Node " + leader
+                        + " is unresponsive. 2 of 3 nodes still form a quorum.')");
                 browser.await("document.querySelector('#elections li .votes').textContent.includes(' for itself')");
+                browser.await(HEALTH + " == 'degraded'");
+                awaitLagOfKilledLeader(browser, leader);
             } finally {
                 cluster().start(leader);
             }
             browser.await("document.getElementById('status-text').textContent.includes('3 of 3')");
+            browser.await(HEALTH + " == 'good'");
             browser.await("heartbeats in an active room (quiescent rooms send none)", () -> {
                 say(chat, "is the heart beating?");
                 return browser.number("document.querySelectorAll('#ring .heartbeat').length") > 0;
@@ -270,8 +276,41 @@ class PagesTest {
             browser.run("[...document.querySelectorAll('#groups .as-link')]" + ".find(link => link.textContent != '"
                     + ROOM + "').click()");
             browser.await("document.getElementById('group').value != '" + ROOM + "'"
-                    + " && /^[abc] leads/.test(document.getElementById('status-text').textContent)");
+                    + " && /^[abc] is leader/.test(document.getElementById('status-text').textContent)");
             assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    /** Returns an expression for the commit index that the cluster page shows for a node. */
+    private static String reportedCommitIndex(String node) {
+        return "Number(/commit index ([\\d,]+)/.exec(document.querySelector('.track[aria-label^=\"Node " + node + ":\"]').ariaLabel)?.[1].replaceAll(',', ''))";
+    }
+
+    /** The new leader has no match index for the killed one, and reports its whole log as the lag. */
+    private static void awaitLagOfKilledLeader(Browser browser, String killed) {
+        long committed = browser.number(reportedCommitIndex(killed));
+        browser.await("a lag of only the entries after index " + committed, () -> {
+            long last = statuses(ROOM).stream().mapToLong(status -> status.group().lastLog().index()).max().orElse(0);
+            return browser.text("document.querySelector('[data-peer=" + killed + "] dd b')?.textContent").equals("~" + (last - committed));
+        });
+    }
+
+    @Tag("thorough")
+    @Test
+    void theThroughputChartIsLabelledWithThePeakOfItsCurve() {
+        try (Browser browser = Browser.start()) {
+            browser.openWhenServed(cluster().pages("a") + "/cluster/?group=" + ROOM);
+
+            // The page retains samples for 200 s, but draws only the last 180 s.
+            browser.run("""
+                    return import('/cluster/model.js').then(({ Group }) => {
+                      Object.defineProperty(Group.prototype, 'rates', {
+                        get: () => [[190, 351], [20, 10], [10, 7]].map(([age, rate]) => ({ at: Date.now() - age * 1000, rate })),
+                      });
+                    })""");
+
+            browser.await("document.getElementById('rate-peak').textContent == 'peak 10/s'"
+                    + " && document.querySelector('#rate .line').getAttribute('d').split('L').length == 2");
         }
     }
 
@@ -291,7 +330,7 @@ class PagesTest {
                 browser.openWhenServed(cluster().pages(other) + "/cluster/?group=" + ROOM);
             }
             String statusText = browser.text("document.getElementById('status-text').textContent");
-            return !leads.isEmpty() && statusText.startsWith(leads + " leads") && statusText.contains("3 of 3");
+            return !leads.isEmpty() && statusText.startsWith(leads + " is leader") && statusText.contains("3 of 3");
         });
         return Objects.requireNonNull(leader.get());
     }
@@ -315,18 +354,18 @@ class PagesTest {
             talk(aino, "Good morning! The ice is off the upper lake since yesterday.");
             talk(lempi, "I saw it from the bridge: open water all the way to the rapids.");
             talk(lempi, "The boom at the narrows is closed until noon, though.");
-            talk(eino, "Then we start with the spruce. Nobody wants both in the same chute again.");
+            talk(eino, "Then we start with the spruce. Let's not mix it with the pine again.");
             talk(aino, "Agreed. Spruce first, pine when the boom opens.");
             talk(eino, "Who has the key to the upper gate?");
             talk(aino, "I have it, sorry! On my way down, twenty minutes or so.");
-            talk(lempi, "First logs are through the narrows. It begins.");
+            talk(lempi, "First logs are through the narrows. Here we go!");
             aino.await("document.getElementById('people').children.length == 3");
-            aino.screenshots(folder, "chat", 1180, 720);
+            aino.screenshot(folder.resolve("chat-light.png"), 1180, 720);
         }
     }
 
     private static void talk(Browser browser, String text) {
         say(browser, text);
-        browser.await("document.getElementById('held').children.length == 0");
+        browser.await("document.getElementById('pending').children.length == 0");
     }
 }

@@ -76,7 +76,7 @@ final class ManualFaults implements PageActions {
                         closed ? List.of() : List.copyOf(paused)),
                 new PageAction(
                         "isolate",
-                        "Cut off",
+                        "Isolate",
                         "Drops all messages between the node and the others: it cannot win an election alone, and if it"
                                 + " was the leader, it cannot commit and steps down.",
                         alive.stream()
@@ -84,20 +84,20 @@ final class ManualFaults implements PageActions {
                                 .toList()),
                 new PageAction(
                         "rejoin",
-                        "Connect again",
+                        "Reconnect",
                         "The node can reach all others again, and catches up.",
                         alive.stream()
                                 .filter(node -> linksOf(node).stream().anyMatch(cut::contains))
                                 .toList()),
                 new PageAction(
                         "slow",
-                        "Slow its disk",
+                        "Slow disk",
                         "Delays each write to the node's log by 250 ms. Clients hardly notice, because an entry is committed once the other two"
                                 + " nodes have it on disk.",
                         alive.stream().filter(node -> !slow.contains(node)).toList()),
                 new PageAction(
                         "fast",
-                        "Disk as before",
+                        "Restore disk",
                         "Removes the delay from the node's log.",
                         alive.stream().filter(slow::contains).toList()),
                 new PageAction(

@@ -1,6 +1,6 @@
 /*
- * Preloaded into a process, makes fsync and fdatasync fail with EIO for files below the folder that FAILING_SYNC_FOLDER
- * names, as long as the file that FAILING_SYNC_WHILE names exists.
+ * An LD_PRELOAD library that makes fsync and fdatasync fail with EIO for files under $FAILING_SYNC_FOLDER, as long as
+ * the file $FAILING_SYNC_WHILE exists.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-static int fails(int fd) {
+static int should_fail(int fd) {
     const char *folder = getenv("FAILING_SYNC_FOLDER");
     const char *file = getenv("FAILING_SYNC_WHILE");
     if (folder == NULL || file == NULL || access(file, F_OK) != 0) {
@@ -29,8 +29,8 @@ static int fails(int fd) {
 
 typedef int (*sync_function)(int);
 
-static int sync_unless(int fd, const char *name) {
-    if (fails(fd)) {
+static int intercept_sync(int fd, const char *name) {
+    if (should_fail(fd)) {
         errno = EIO;
         return -1;
     }
@@ -39,9 +39,9 @@ static int sync_unless(int fd, const char *name) {
 }
 
 int fsync(int fd) {
-    return sync_unless(fd, "fsync");
+    return intercept_sync(fd, "fsync");
 }
 
 int fdatasync(int fd) {
-    return sync_unless(fd, "fdatasync");
+    return intercept_sync(fd, "fdatasync");
 }

@@ -120,7 +120,7 @@ export class Logs {
     if (this.#description.textContent !== description) this.#description.textContent = description;
   }
 
-  /** Chooses the entries per block so that a block periods visible for 6 s. Zooms in only with a margin, to avoid flicker. */
+  /** Chooses the entries per block so that a block stays visible for 6 s. Zooms in only with a margin, to avoid flicker. */
   #rescale(rate, cells) {
     const fits = STEPS.find(step => (rate * 6) / step <= cells) ?? STEPS.at(-1);
     if (fits > this.#step || (rate * 12) / fits <= cells) this.#step = fits;

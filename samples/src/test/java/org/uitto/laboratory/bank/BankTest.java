@@ -65,8 +65,8 @@ class BankTest {
             assertEquals("200,000", browser.text("document.getElementById('money').textContent"));
             assertEquals("" + KILLS, browser.text("document.getElementById('kills').textContent"));
             assertEquals(ACCOUNTS, browser.number("document.getElementById('accounts').children.length"));
-            assertTrue(
-                    browser.text("document.getElementById('events').textContent").contains("node a has left"));
+            assertTrue(browser.text("document.getElementById('events').textContent")
+                    .contains("node a has left"));
             String pictures = System.getProperty("uitto.pictures", "");
             if (!pictures.isEmpty()) {
                 browser.screenshot(Path.of("..").resolve(pictures).resolve("bank-light.png"), 1180, 860);

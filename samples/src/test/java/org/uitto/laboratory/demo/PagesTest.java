@@ -256,7 +256,8 @@ class PagesTest {
                 cluster().kill(leader);
 
                 browser.await("/^[abc] is leader/.test(document.getElementById('status-text').textContent)"
-                        + " && !document.getElementById('status-text').textContent.startsWith('" + leader + " is leader')"
+                        + " && !document.getElementById('status-text').textContent.startsWith('" + leader
+                        + " is leader')"
                         + " && document.getElementById('status-text').textContent.includes('2 of 3')");
                 browser.await("document.getElementById('summary').textContent.includes('Node " + leader
                         + " is unresponsive. 2 of 3 nodes still form a quorum.')");
@@ -283,15 +284,20 @@ class PagesTest {
 
     /** Returns an expression for the commit index that the cluster page shows for a node. */
     private static String reportedCommitIndex(String node) {
-        return "Number(/commit index ([\\d,]+)/.exec(document.querySelector('.track[aria-label^=\"Node " + node + ":\"]').ariaLabel)?.[1].replaceAll(',', ''))";
+        return "Number(/commit index ([\\d,]+)/.exec(document.querySelector('.track[aria-label^=\"Node " + node
+                + ":\"]').ariaLabel)?.[1].replaceAll(',', ''))";
     }
 
     /** The new leader has no match index for the killed one, and reports its whole log as the lag. */
     private static void awaitLagOfKilledLeader(Browser browser, String killed) {
         long committed = browser.number(reportedCommitIndex(killed));
         browser.await("a lag of only the entries after index " + committed, () -> {
-            long last = statuses(ROOM).stream().mapToLong(status -> status.group().lastLog().index()).max().orElse(0);
-            return browser.text("document.querySelector('[data-peer=" + killed + "] dd b')?.textContent").equals("~" + (last - committed));
+            long last = statuses(ROOM).stream()
+                    .mapToLong(status -> status.group().lastLog().index())
+                    .max()
+                    .orElse(0);
+            return browser.text("document.querySelector('[data-peer=" + killed + "] dd b')?.textContent")
+                    .equals("~" + (last - committed));
         });
     }
 

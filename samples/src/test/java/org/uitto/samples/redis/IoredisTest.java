@@ -56,7 +56,7 @@ class IoredisTest {
                     job: [["jobs",[["1-1",["do","this"]]]]]
                     acknowledged: 1
                     pending: [0,null,null,null]
-                    heard: ["news","good"]
+                    received: ["news","good"]
                     scan: ["colour","count","fruit","jobs"]
                     """, new String(client.getInputStream().readAllBytes(), UTF_8));
         }

@@ -136,12 +136,12 @@ class RedisClusterTest {
         Process client = IoredisTest.start(
                 "cluster.js", LocalCluster.NODES.stream().map(cluster::redis).toList());
         try (BufferedReader output = client.inputReader(UTF_8)) {
-            assertEquals("half is written", output.readLine());
+            assertEquals("half written", output.readLine());
             killAndRestartLeader();
             client.getOutputStream().close();
 
             assertEquals(
-                    List.of("60 of 60 keys are there", "jobs: 60, pending: 0"),
+                    List.of("60 of 60 keys found", "jobs: 60, pending: 0"),
                     output.lines().toList());
         } finally {
             client.destroyForcibly();

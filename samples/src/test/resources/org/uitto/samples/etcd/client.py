@@ -1,4 +1,4 @@
-"""Says in lines what python-etcd3 gets from the server at the port that is its argument."""
+"""Runs python-etcd3 operations against the server on the given port and prints one line per result."""
 
 import sys
 import threading

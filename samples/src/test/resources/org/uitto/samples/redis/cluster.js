@@ -1,4 +1,4 @@
-// Writes keys and jobs to the cluster whose nodes are the arguments. Halfway it waits for the end of its input: a leader is killed meanwhile.
+// Writes keys and jobs to the cluster with the given nodes. Halfway through, it waits for EOF on stdin while the test kills a leader.
 const Redis = require('ioredis');
 
 const COUNT = 60;
@@ -6,23 +6,23 @@ const COUNT = 60;
 async function main() {
   const nodes = process.argv.slice(2).map((node) => ({ host: node.split(':')[0], port: Number(node.split(':')[1]) }));
   const redis = new Redis.Cluster(nodes, { maxRedirections: 600 });
-  redis.on('error', () => {}); // It tries again by itself.
+  redis.on('error', () => {}); // ioredis retries automatically.
 
   await redis.xgroup('CREATE', 'ioredis', 'workers', '$', 'MKSTREAM');
   for (let i = 1; i <= COUNT; i++) {
     await redis.set(`ioredis-${i}`, i);
-    await redis.xadd('ioredis', `${i}-0`, 'do', 'this').catch((refusal) => {
-      if (!/equal or smaller/.test(refusal.message)) throw refusal; // Else it was sent twice, for want of an answer.
+    await redis.xadd('ioredis', `${i}-0`, 'do', 'this').catch((error) => {
+      if (!/equal or smaller/.test(error.message)) throw error; // That error means a retry after a lost reply.
     });
     if (i === COUNT / 2) {
-      console.log('half is written');
+      console.log('half written');
       await new Promise((resolve) => process.stdin.on('end', resolve).resume());
     }
   }
 
-  let there = 0;
-  for (let i = 1; i <= COUNT; i++) there += (await redis.get(`ioredis-${i}`)) === String(i) ? 1 : 0;
-  console.log(`${there} of ${COUNT} keys are there`);
+  let found = 0;
+  for (let i = 1; i <= COUNT; i++) found += (await redis.get(`ioredis-${i}`)) === String(i) ? 1 : 0;
+  console.log(`${found} of ${COUNT} keys found`);
 
   await redis.xreadgroup('GROUP', 'workers', 'w1', 'STREAMS', 'ioredis', '>');
   const [[, jobs]] = await redis.xreadgroup('GROUP', 'workers', 'w1', 'STREAMS', 'ioredis', '0');

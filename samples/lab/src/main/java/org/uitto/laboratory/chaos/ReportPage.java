@@ -52,7 +52,7 @@ final class ReportPage {
                 + tile("unknown outcome", "%,d".formatted(run.count(Outcome.UNKNOWN)), "unknown")
                 + tile("faults", String.valueOf(run.faults().size()), "")
                 + tile("leaderships", String.valueOf(leaderships), "leader")
-                + tile("longest pause", Timeline.seconds(Outages.of(run).longestNanos()), "pause");
+                + tile("longest outage", Timeline.seconds(Outages.of(run).longestNanos()), "pause");
     }
 
     private static String tile(String label, String value, String colour) {

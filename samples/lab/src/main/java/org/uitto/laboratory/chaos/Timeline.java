@@ -58,7 +58,7 @@ final class Timeline {
         String frame =
                 "<svg class=\"timeline\" xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d"
                                 .formatted(LEFT + plotWidth + RIGHT, height, LEFT + plotWidth + RIGHT)
-                        + " %d\" role=\"img\" aria-label=\"The run over time\">".formatted(height);
+                        + " %d\" role=\"img\" aria-label=\"Timeline\">".formatted(height);
         return frame + DEFINITIONS + axis() + bands(faultRows) + svg + "</svg>";
     }
 

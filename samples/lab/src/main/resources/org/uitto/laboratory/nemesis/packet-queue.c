@@ -1,7 +1,7 @@
 /*
- * packet-queue DELAY JITTER LOSS: lets the packets of the kernel's queue 0 (iptables -j NFQUEUE) go on after DELAY
- * milliseconds and up to JITTER more, drawn for each, so that they overtake each other; loses LOSS of a hundred. Says "ready"
- * once the queue is its own. Needs no library: it speaks netlink itself.
+ * packet-queue DELAY JITTER LOSS: delays each packet of netfilter queue 0 (iptables -j NFQUEUE) by DELAY milliseconds
+ * plus a random jitter of up to JITTER milliseconds, which reorders packets, and drops LOSS percent of them. Prints "ready"
+ * once it has bound the queue. Uses netlink directly, so it needs no library.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -18,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { QUEUE = 0, MOST_PACKETS = 65536, BUFFER_BYTES = 1 << 16 };
+enum { QUEUE = 0, MAX_PACKETS = 65536, BUFFER_BYTES = 1 << 16 };
 
 struct request {
     struct nlmsghdr header;
@@ -26,13 +26,13 @@ struct request {
     char attributes[128];
 };
 
-struct waiting {
+struct delayed_packet {
     uint32_t id;
     int64_t due;
 };
 
-/* A heap: the packet that is due next is the first. */
-static struct waiting heap[MOST_PACKETS];
+/* A min-heap ordered by due time. */
+static struct delayed_packet heap[MAX_PACKETS];
 static int count;
 static int netlink;
 
@@ -42,7 +42,7 @@ static int64_t now_micros(void) {
     return (int64_t) now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
-static void push(struct waiting packet) {
+static void push(struct delayed_packet packet) {
     int i = count++;
     while (i > 0 && heap[(i - 1) / 2].due > packet.due) {
         heap[i] = heap[(i - 1) / 2];
@@ -53,7 +53,7 @@ static void push(struct waiting packet) {
 
 static uint32_t pop(void) {
     uint32_t id = heap[0].id;
-    struct waiting last = heap[--count];
+    struct delayed_packet last = heap[--count];
     int i = 0;
     for (int child = 1; child < count; child = 2 * i + 1) {
         if (child + 1 < count && heap[child + 1].due < heap[child].due) {
@@ -69,7 +69,7 @@ static uint32_t pop(void) {
     return id;
 }
 
-static void begin(struct request *request, int type) {
+static void init_request(struct request *request, int type) {
     memset(request, 0, sizeof *request);
     request->header.nlmsg_len = NLMSG_LENGTH(sizeof(struct nfgenmsg));
     request->header.nlmsg_type = (NFNL_SUBSYS_QUEUE << 8) | type;
@@ -79,7 +79,7 @@ static void begin(struct request *request, int type) {
     request->family.res_id = htons(QUEUE);
 }
 
-static void add(struct request *request, int type, const void *value, size_t bytes) {
+static void add_attribute(struct request *request, int type, const void *value, size_t bytes) {
     struct nlattr *attribute = (struct nlattr *) ((char *) request + NLMSG_ALIGN(request->header.nlmsg_len));
     attribute->nla_type = type;
     attribute->nla_len = NLA_HDRLEN + bytes;
@@ -95,27 +95,27 @@ static void transmit(struct request *request) {
     }
 }
 
-static void decide(uint32_t id, uint32_t verdict) {
+static void send_verdict(uint32_t id, uint32_t verdict) {
     struct request request;
     struct nfqnl_msg_verdict_hdr decision = {.verdict = htonl(verdict), .id = htonl(id)};
-    begin(&request, NFQNL_MSG_VERDICT);
-    add(&request, NFQA_VERDICT_HDR, &decision, sizeof decision);
+    init_request(&request, NFQNL_MSG_VERDICT);
+    add_attribute(&request, NFQA_VERDICT_HDR, &decision, sizeof decision);
     transmit(&request);
 }
 
-/* Makes the queue this program's own; ends it if the kernel refuses. */
+/* Binds the queue to this process. Exits if the kernel rejects the request. */
 static void bind_queue(void) {
     struct request request;
     struct nfqnl_msg_config_cmd command = {.command = NFQNL_CFG_CMD_BIND, .pf = htons(AF_INET)};
-    begin(&request, NFQNL_MSG_CONFIG);
+    init_request(&request, NFQNL_MSG_CONFIG);
     request.header.nlmsg_flags |= NLM_F_ACK;
-    add(&request, NFQA_CFG_CMD, &command, sizeof command);
+    add_attribute(&request, NFQA_CFG_CMD, &command, sizeof command);
     transmit(&request);
-    char answer[1024];
-    ssize_t length = recv(netlink, answer, sizeof answer, 0);
-    struct nlmsghdr *header = (struct nlmsghdr *) answer;
+    char reply[1024];
+    ssize_t length = recv(netlink, reply, sizeof reply, 0);
+    struct nlmsghdr *header = (struct nlmsghdr *) reply;
     if (length < (ssize_t) NLMSG_LENGTH(sizeof(struct nlmsgerr)) || header->nlmsg_type != NLMSG_ERROR) {
-        printf("no answer from the kernel\n");
+        printf("no valid netlink reply from the kernel\n");
         exit(1);
     }
     int error = ((struct nlmsgerr *) NLMSG_DATA(header))->error;
@@ -124,10 +124,10 @@ static void bind_queue(void) {
         exit(1);
     }
     struct nfqnl_msg_config_params copy = {.copy_range = htonl(0), .copy_mode = NFQNL_COPY_META};
-    uint32_t most = htonl(MOST_PACKETS);
-    begin(&request, NFQNL_MSG_CONFIG);
-    add(&request, NFQA_CFG_PARAMS, &copy, sizeof copy);
-    add(&request, NFQA_CFG_QUEUE_MAXLEN, &most, sizeof most);
+    uint32_t max_length = htonl(MAX_PACKETS);
+    init_request(&request, NFQNL_MSG_CONFIG);
+    add_attribute(&request, NFQA_CFG_PARAMS, &copy, sizeof copy);
+    add_attribute(&request, NFQA_CFG_QUEUE_MAXLEN, &max_length, sizeof max_length);
     transmit(&request);
 }
 
@@ -145,10 +145,10 @@ static void receive(char *buffer, int64_t delay, int64_t jitter, int loss) {
             if ((head->nla_type & NLA_TYPE_MASK) == NFQA_PACKET_HDR) {
                 struct nfqnl_msg_packet_hdr *packet = (struct nfqnl_msg_packet_hdr *) (attribute + NLA_HDRLEN);
                 uint32_t id = ntohl(packet->packet_id);
-                if (random() % 100 < loss || count == MOST_PACKETS) {
-                    decide(id, NF_DROP);
+                if (random() % 100 < loss || count == MAX_PACKETS) {
+                    send_verdict(id, NF_DROP);
                 } else {
-                    push((struct waiting) {id, now_micros() + delay + (jitter > 0 ? random() % jitter : 0)});
+                    push((struct delayed_packet) {id, now_micros() + delay + (jitter > 0 ? random() % jitter : 0)});
                 }
                 break;
             }
@@ -169,7 +169,7 @@ int main(int argc, char **argv) {
     netlink = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER);
     struct sockaddr_nl self = {.nl_family = AF_NETLINK};
     if (netlink < 0 || bind(netlink, (struct sockaddr *) &self, sizeof self) < 0) {
-        printf("no netlink socket: %s\n", strerror(errno));
+        printf("cannot open a netlink socket: %s\n", strerror(errno));
         return 1;
     }
     bind_queue();
@@ -184,7 +184,7 @@ int main(int argc, char **argv) {
             receive(buffer, delay, jitter, loss);
         }
         while (count > 0 && heap[0].due <= now_micros()) {
-            decide(pop(), NF_ACCEPT);
+            send_verdict(pop(), NF_ACCEPT);
         }
     }
 }

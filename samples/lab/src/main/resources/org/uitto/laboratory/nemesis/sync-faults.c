@@ -1,7 +1,6 @@
 /*
- * Preloaded into a node's process, stands between it and the system's fsync and fdatasync. The file that UITTO_SYNC_FAULTS
- * names says what becomes of a call: "fail" makes it fail with EIO, "delay N" makes it take N milliseconds more; without the
- * file all is as usual.
+ * An LD_PRELOAD library that intercepts a node's fsync and fdatasync calls. The file $UITTO_SYNC_FAULTS selects the fault:
+ * "fail" fails each call with EIO, and "delay N" delays it by N milliseconds. Without the file, calls are unaffected.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -14,8 +13,8 @@
 
 typedef int (*sync_function)(int);
 
-/* Returns 0 if the call may go on, or the error that it fails with. */
-static int fault(void) {
+/* Applies the selected fault. Returns 0 if the call should proceed, or the errno to fail it with. */
+static int inject_fault(void) {
     const char *name = getenv("UITTO_SYNC_FAULTS");
     int control = name == NULL ? -1 : open(name, O_RDONLY | O_CLOEXEC);
     if (control < 0) {
@@ -37,8 +36,8 @@ static int fault(void) {
     return 0;
 }
 
-static int sync_unless(int fd, const char *name) {
-    int error = fault();
+static int intercept_sync(int fd, const char *name) {
+    int error = inject_fault();
     if (error != 0) {
         errno = error;
         return -1;
@@ -48,9 +47,9 @@ static int sync_unless(int fd, const char *name) {
 }
 
 int fsync(int fd) {
-    return sync_unless(fd, "fsync");
+    return intercept_sync(fd, "fsync");
 }
 
 int fdatasync(int fd) {
-    return sync_unless(fd, "fdatasync");
+    return intercept_sync(fd, "fdatasync");
 }

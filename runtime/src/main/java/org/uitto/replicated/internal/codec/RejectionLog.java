@@ -20,7 +20,11 @@ public final class RejectionLog {
         this.log = log;
     }
 
-    /** @param problem the text that follows the command's class name */
+    /**
+     * Logs that a command was rejected.
+     *
+     * @param problem the text that follows the command's class name
+     */
     public void logRejection(Object command, String problem, Throwable reason) {
         String name = command.getClass().getName();
         Level level = reason instanceof CodecException ? Level.ERROR : Level.WARN;

@@ -102,7 +102,11 @@ public final class CommandTable {
                 : command;
     }
 
-    /** @throws RedisError with Redis' error text, for an unknown command or a wrong number of arguments */
+    /**
+     * Returns the command that {@code arguments} name.
+     *
+     * @throws RedisError with Redis' error text, for an unknown command or a wrong number of arguments
+     */
     public Command of(List<Bytes> arguments) {
         Command command = find(arguments.get(0));
         if (command == null || command.isSubcommand()) {

@@ -43,6 +43,8 @@ public final class SortCommands {
     }
 
     /**
+     * Checks that all keys of a command appear in its arguments.
+     *
      * @throws RedisError if the command is a {@code SORT} that looks up keys by pattern, since those may be in any slot
      */
     public static void checkNamesAllKeys(Command command, List<Bytes> arguments) {

@@ -42,7 +42,11 @@ public final class Numbers {
         }
     }
 
-    /** @throws RedisError if {@code text} is not an integer */
+    /**
+     * Parses a 64-bit integer.
+     *
+     * @throws RedisError if {@code text} is not an integer
+     */
     public static long integer(Bytes text) {
         if (!isInteger(text)) {
             throw RedisError.notInteger();

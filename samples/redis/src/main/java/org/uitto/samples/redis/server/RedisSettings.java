@@ -48,7 +48,11 @@ public record RedisSettings(
     /** An event is limited to 8 MiB, see {@code redis-node.conf}, and carries a reply too. */
     private static final long MAX_REQUEST_BYTES = 8 * MIB - 256 * 1024;
 
-    /** @throws SettingsRefused if a setting is out of range or has the wrong type */
+    /**
+     * Reads and validates the settings.
+     *
+     * @throws SettingsRefused if a setting is out of range or has the wrong type
+     */
     public static RedisSettings of(Config settings) {
         ServiceSettings all = new ServiceSettings(settings, ROOT);
         return all.read(() -> new RedisSettings(

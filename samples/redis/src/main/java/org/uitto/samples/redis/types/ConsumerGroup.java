@@ -37,7 +37,11 @@ record ConsumerGroup(
     /** The delivery of an entry to a consumer at {@code atMillis}; {@code count} is the number of deliveries so far. */
     public record Delivery(Bytes consumer, long atMillis, long count) {}
 
-    /** @param pending the ids of the consumer's unacknowledged entries */
+    /**
+     * A member of the group.
+     *
+     * @param pending the ids of the consumer's unacknowledged entries
+     */
     public record Consumer(long seenAtMillis, OrderStatisticTree<StreamId, Boolean> pending) {}
 
     public static ConsumerGroup from(StreamId last, long entriesRead) {

@@ -23,7 +23,11 @@ public record Hash(OrderStatisticTree<Bytes, Field> fields, boolean isLarge, lon
 
     private static final int OVERHEAD_BYTES = 40;
 
-    /** @param arrival the field's position in insertion order */
+    /**
+     * The value of a field.
+     *
+     * @param arrival the field's position in insertion order
+     */
     public record Field(Bytes value, long arrival) {}
 
     /** Returns this hash with the field added or replaced. */

@@ -26,7 +26,11 @@ public record RankRange(int start, int end) {
         RankRange in(RedisSortedSet scores);
     }
 
-    /** @throws RedisError if the bounds are invalid */
+    /**
+     * Parses the two bounds of a range.
+     *
+     * @throws RedisError if the bounds are invalid
+     */
     public static Bounds of(By by, Bytes first, Bytes last) {
         if (by == By.SCORE) {
             Score min = Score.of(first);

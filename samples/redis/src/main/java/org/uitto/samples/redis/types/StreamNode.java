@@ -19,7 +19,11 @@ public record StreamNode(List<Entry> entries, StreamId last, int deleted, long b
     private static final int ENTRY_BYTES = 8;
     private static final int WORD_BYTES = 2;
 
-    /** @param fields each name, followed by its value */
+    /**
+     * An entry of a stream.
+     *
+     * @param fields each name, followed by its value
+     */
     public record Entry(StreamId id, List<Bytes> fields) {
         public Reply reply() {
             return Reply.array(id.reply(), Reply.bulks(fields));

@@ -204,8 +204,10 @@ final class EventHistory {
             timers.startSingleTimer("retry", new HistoryTask(this::copyNext), RETRY_DELAY);
             return;
         }
-        EventPage next =
-                found.filter(page -> page.firstIndex() < ownNext.firstIndex()).orElse(ownNext);
+        // Later events come from the own log: it may continue with a history that this replica has yet to apply.
+        EventPage next = found.filter(page -> page.firstIndex() < ownNext.firstIndex())
+                .map(page -> page.upTo(ownNext.firstIndex() - 1))
+                .orElse(ownNext);
         boolean isMissing = next.firstIndex() > retainedIndex + 1;
         isBehind = !isMissing && next.lastIndex() > retainedIndex && next.lastIndex() + 1 < ownNext.firstIndex();
         release();

@@ -202,6 +202,24 @@ class EventFeedTest {
         assertEquals(events(1, 45), read(feed, 1, 45));
     }
 
+    /** After a restore, a node of the abandoned history has other events beyond the snapshot. */
+    @Test
+    void takesNoEventsFromOtherNodesThatItsOwnLogHas() throws Exception {
+        baseIndex = 3;
+        ActorRef<EventFeed.Input> feed = feed("clipped", others(1));
+        feed.tell(new Applied(4, 2, 3, Map.of()));
+        TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
+
+        EventPage page = reader.awaitAssert(() -> {
+            feed.tell(new ReadRequest(new GetEvents(1, reader.getRef())));
+            EventPage retained = reader.receiveMessage();
+            assertEquals(1, retained.firstIndex());
+            return retained;
+        });
+
+        assertEquals(3, page.lastIndex());
+    }
+
     @Test
     void reportsTheOldestEventAvailableOnAnyNode() throws Exception {
         baseIndex = 30;

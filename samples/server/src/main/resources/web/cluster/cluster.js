@@ -206,7 +206,7 @@ function peerCard(leader, peer) {
   return element('div', { class: 'peer', 'data-peer': peer.id },
     element('h3', {}, peer.id, element('span', {}, `${state}${VOTING_STATUSES[peer.standing]}`)),
     element('dl', {},
-      figure('Lag', lag ? `${lag.isEstimate ? '~' : ''}${short(lag.entries)}` : '–', 'entries', lags),
+      figure('Lag', lag ? `${lag.isEstimate ? '~' : ''}${short(lag.entries)}` : '–', lag?.entries === 1 ? 'entry' : 'entries', lags),
       figure('Latency', millis === undefined ? '–' : millis.toFixed(millis < 10 ? 1 : 0), 'ms', latencies),
       figure('Throughput', short(peer.match > 0 ? rates.at(-1)?.value ?? 0 : 0), '/s', rates)));
 }

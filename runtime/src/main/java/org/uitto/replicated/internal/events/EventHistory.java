@@ -33,6 +33,9 @@ final class EventHistory {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** A new member first knows only the members of its snapshot, which may have been replaced by nodes without events. */
+    private static final int GAP_CONFIRMATIONS = 10;
+
     /**
      * The time for which events accumulate in the log before they are copied. Copying them one by one would take several times
      * the space, because each page includes its schemas.
@@ -73,6 +76,8 @@ final class EventHistory {
 
     /** Whether other replicas have the next events, and this replica's log does not. */
     private boolean isBehind;
+
+    private int gapReportCount;
 
     EventHistory(
             ActorContext<Input> context,
@@ -194,20 +199,21 @@ final class EventHistory {
     }
 
     /**
-     * A gap in the store is permanent, so if no other replica replies, this node retries until its own log has to be
-     * compacted.
+     * A gap in the store is permanent, so this node retries: {@link #GAP_CONFIRMATIONS} times if the replicas that
+     * reply lack the events too, and until its own log has to be compacted if none replies.
      */
     private void onRemotePage(Optional<EventPage> found, EventPage ownNext) {
-        if (found.isEmpty() && awaited.isEmpty()) {
+        Optional<EventPage> older = found.filter(page -> page.firstIndex() < ownNext.firstIndex());
+        boolean isGapUnconfirmed = found.isPresent() && older.isEmpty() && ++gapReportCount < GAP_CONFIRMATIONS;
+        if (isGapUnconfirmed || (found.isEmpty() && awaited.isEmpty())) {
             isBusy = false;
             isBehind = false;
             timers.startSingleTimer("retry", new HistoryTask(this::copyNext), RETRY_DELAY);
             return;
         }
+        gapReportCount = 0;
         // Later events come from the own log: it may continue with a history that this replica has yet to apply.
-        EventPage next = found.filter(page -> page.firstIndex() < ownNext.firstIndex())
-                .map(page -> page.upTo(ownNext.firstIndex() - 1))
-                .orElse(ownNext);
+        EventPage next = older.map(page -> page.upTo(ownNext.firstIndex() - 1)).orElse(ownNext);
         boolean isMissing = next.firstIndex() > retainedIndex + 1;
         isBehind = !isMissing && next.lastIndex() > retainedIndex && next.lastIndex() + 1 < ownNext.firstIndex();
         release();

@@ -319,4 +319,29 @@ class EventFeedTest {
             return null;
         });
     }
+
+    /** At first the replica knows only another new member, which has no old events either. */
+    @Test
+    void retriesIfOnlyANodeWithoutTheEventsRepliesAtFirst() {
+        baseIndex = 30;
+        AtomicBoolean knowsAllMembers = new AtomicBoolean();
+        ActorRef<EventFeed.Input> feed = feed("unconfirmed", new EventPages() {
+            @Override
+            public CompletionStage<EventPage> from(long index) {
+                return others(knowsAllMembers.getAndSet(true) ? 1 : 31).from(index);
+            }
+
+            @Override
+            public CompletionStage<Long> committedIndex() {
+                throw new AssertionError("Not used.");
+            }
+        });
+
+        feed.tell(new Applied(31, 2, 45, Map.of()));
+
+        KIT.createTestProbe().awaitAssert(() -> {
+            assertEquals(events(1, 45), read(feed, 1, 45));
+            return null;
+        });
+    }
 }

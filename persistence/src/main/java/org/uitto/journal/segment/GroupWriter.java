@@ -247,7 +247,7 @@ final class GroupWriter {
             isForcing = false;
             checkpointFile
                     .checkNotTakenOver(); // Checked before acknowledging: a process that opens the journal after this
-                                          // point
+            // point
             // reads the group.
             active.end = group.end();
             active.chain = group.chain();

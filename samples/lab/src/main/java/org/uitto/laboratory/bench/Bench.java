@@ -122,7 +122,7 @@ final class Bench implements AutoCloseable {
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         while (!latencies
                 .hasResult()) { // On a busy machine the first reply may come late, and a measurement needs at least
-                                // one.
+            // one.
             TimeUnit.MILLISECONDS.sleep(1);
         }
         latencies.closed = true;

@@ -49,7 +49,7 @@ class CounterTest {
         assertTrue(story.text().contains(" leads term 1"), story::text);
     }
 
-    /** What a counter is, in other words than its handlers'. */
+    /** A model of the counter that is independent of its handlers. */
     private static final class Sum implements SequentialModel<Long, Command, Object> {
         @Override
         public Long initial() {
@@ -80,7 +80,7 @@ class CounterTest {
                     Value five = run.done("alice", replyTo -> new Counter.Add(5, replyTo));
                     NodeId leader = run.leader();
                     run.crash(leader);
-                    NodeId next = run.leader(); // Until there is one, nobody could say what became of a command.
+                    NodeId next = run.leader(); // Without a leader, the outcome of a command would be unknown.
                     Value eight = run.done("bob", replyTo -> new Counter.Add(3, replyTo));
                     run.restart(leader);
                     run.partition(next);

@@ -18,12 +18,12 @@ import org.uitto.backup.Backups;
 import org.uitto.balance.Balancing;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.admin.LeadershipTransferOperation;
 import org.uitto.internal.admin.MembershipOperation;
 import org.uitto.internal.admin.NodeReplicas;
 import org.uitto.internal.admin.ReadinessCheck;
-import org.uitto.internal.admin.TransferOperation;
-import org.uitto.internal.hosting.BackupAdapter;
-import org.uitto.internal.hosting.Hosting;
+import org.uitto.internal.hosting.BackupClusterClient;
+import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -48,21 +48,21 @@ import org.uitto.tls.Certificates;
 public final class Operations {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final Hosting hosting;
-    private final ProtocolTap tap;
+    private final LocalReplicaRunner hosting;
+    private final ProtocolEventPublisher tap;
     private final AdminClient adminClient;
     private final LeaderSearch search;
     private final AtomicLong watches = new AtomicLong();
-    private final BackupAdapter backupAdapter;
+    private final BackupClusterClient backupAdapter;
 
     Operations(
             ActorSystem<?> system,
             UittoSettings settings,
-            Hosting hosting,
-            ProtocolTap tap,
+            LocalReplicaRunner hosting,
+            ProtocolEventPublisher tap,
             AdminClient adminClient,
             LeaderSearch search,
-            BackupAdapter backupAdapter) {
+            BackupClusterClient backupAdapter) {
         this.system = system;
         this.settings = settings;
         this.hosting = hosting;
@@ -87,7 +87,7 @@ public final class Operations {
      * removing them.
      */
     public Balancing balancing() {
-        return new Balancing(system, new BalancingAdapter(this));
+        return new Balancing(system, new BalancerClusterClient(this));
     }
 
     /**
@@ -251,7 +251,7 @@ public final class Operations {
      *     {@link java.util.concurrent.TimeoutException} if the leader does not reply in time
      */
     public CompletionStage<TransferOutcome> transferLeadership(String name, Optional<NodeId> target, Duration timeout) {
-        return new TransferOperation(adminClient, search, new GroupId(name), target, timeout).run();
+        return new LeadershipTransferOperation(adminClient, search, new GroupId(name), target, timeout).run();
     }
 
     /**

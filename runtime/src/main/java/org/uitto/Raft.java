@@ -19,12 +19,12 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.access.Connections;
 import org.uitto.access.InboundConnections;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
-import org.uitto.internal.hosting.BackupAdapter;
+import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.CriticalActorWatcher;
-import org.uitto.internal.hosting.Hosting;
+import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.Proxies;
 import org.uitto.internal.settings.StartupCheck;
 import org.uitto.internal.settings.UittoSettings;
@@ -38,9 +38,9 @@ import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.events.EventPages;
+import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetToken;
-import org.uitto.replicated.internal.proxy.Read;
+import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.tls.Certificates;
 import org.uitto.tls.internal.operator.OperatorAccess;
 import org.uitto.tls.internal.operator.OperatorGateway;
@@ -59,7 +59,7 @@ public final class Raft implements Extension {
     private final UittoSettings settings;
     private final CriticalActorWatcher criticalActors;
     private final Proxies proxies;
-    private final Hosting hosting;
+    private final LocalReplicaRunner hosting;
     private final Operations operations;
 
     private Raft(ActorSystem<?> system) {
@@ -74,9 +74,10 @@ public final class Raft implements Extension {
                     OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
         }
         AdminClient adminClient = new AdminClient(system, settings);
-        ProtocolTap tap = new ProtocolTap(changed -> system.eventStream().tell(new EventStream.Publish<>(changed)));
+        ProtocolEventPublisher tap =
+                new ProtocolEventPublisher(changed -> system.eventStream().tell(new EventStream.Publish<>(changed)));
         this.proxies = new Proxies(system, settings, criticalActors, adminClient);
-        this.hosting = new Hosting(system, settings, criticalActors, proxies::contactsOf, tap);
+        this.hosting = new LocalReplicaRunner(system, settings, criticalActors, proxies::contactsOf, tap);
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
         this.operations = new Operations(
                 system,
@@ -85,7 +86,7 @@ public final class Raft implements Extension {
                 tap,
                 adminClient,
                 new LeaderSearch(adminClient, proxies::contactsOf),
-                new BackupAdapter(system, settings, hosting, adminClient, proxies::contactsOf));
+                new BackupClusterClient(system, settings, hosting, adminClient, proxies::contactsOf));
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -165,7 +166,7 @@ public final class Raft implements Extension {
             String name, Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return AskPattern.ask(
                 this.<Object>proxy(name),
-                (ActorRef<Reply> replyTo) -> new Read(consistency, command.apply(replyTo)),
+                (ActorRef<Reply> replyTo) -> new ReadOnlyRequest(consistency, command.apply(replyTo)),
                 timeout,
                 system.scheduler());
     }
@@ -175,7 +176,8 @@ public final class Raft implements Extension {
      * A read {@link Consistency#after after} the token, on any node, sees all of these writes.
      */
     public CompletionStage<ReadToken> token(String name, Duration timeout) {
-        return Stages.of(system, AskPattern.ask(this.<Object>proxy(name), GetToken::new, timeout, system.scheduler()));
+        return CompletionStageConverter.of(
+                system, AskPattern.ask(this.<Object>proxy(name), GetToken::new, timeout, system.scheduler()));
     }
 
     /**
@@ -202,7 +204,7 @@ public final class Raft implements Extension {
      * @throws InvalidSettings if neither members nor contact points are configured
      */
     @InternalApi
-    public EventPages eventPages(String name) {
+    public EventPageSource eventPages(String name) {
         GroupId group = new GroupId(name);
         proxy(name); // The proxy keeps the member list current, even if all configured nodes are replaced.
         return hosting.eventPages(group);

@@ -20,7 +20,7 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
 import org.uitto.role.GroupStatus;
-import org.uitto.role.internal.AgreedVersion;
+import org.uitto.role.internal.AgreedProtocolVersion;
 
 /** Tests what changes on the nodes once their group has agreed on a protocol version. */
 class AgreedVersionTest {
@@ -49,7 +49,7 @@ class AgreedVersionTest {
 
     @Test
     void runsEachActionOnceWhenItsVersionIsReached() {
-        AgreedVersion version = new AgreedVersion();
+        AgreedProtocolVersion version = new AgreedProtocolVersion();
         List<String> ran = new ArrayList<>();
         version.whenAtLeast(2, () -> ran.add("second"));
         version.whenAtLeast(3, () -> ran.add("third"));

@@ -26,11 +26,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.uitto.log.Lineage;
-import org.uitto.replicated.internal.behavior.HostedBehavior;
-import org.uitto.replicated.internal.behavior.HostedTimers;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
-import org.uitto.replicated.internal.codec.TransitionCheck;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
+import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
@@ -208,11 +208,11 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("org.uitto.replicated.internal..")
                     .and(not(belongToAnyOf(
-                            HostedBehavior.class,
-                            HostedTimers.class,
-                            HostingBehavior.class,
-                            StateGuard.class,
-                            TransitionCheck.class,
+                            NestedBehaviorAdapter.class,
+                            NestedBehaviorTimers.class,
+                            NestedBehaviorHost.class,
+                            MutableStateCopier.class,
+                            EventAndStateRoundTripCheck.class,
                             CommandRouter.class,
                             CommandTracer.class))));
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
@@ -234,13 +234,15 @@ class ThrowingCallbacksTest {
 
     @Test
     void doesNotContainErrorsOfTheJvm() {
-        assertThrows(OutOfMemoryError.class, () -> UserFailures.contain(new OutOfMemoryError()));
-        assertThrows(InternalError.class, () -> UserFailures.describe(new InternalError()));
+        assertThrows(OutOfMemoryError.class, () -> ApplicationExceptionPolicy.contain(new OutOfMemoryError()));
+        assertThrows(InternalError.class, () -> ApplicationExceptionPolicy.describe(new InternalError()));
     }
 
     @Test
     void shortensTheDescriptionThatIsSentToTheCaller() {
         assertEquals(
-                2_003, UserFailures.describe(new Exception("x".repeat(1 << 20))).length());
+                2_003,
+                ApplicationExceptionPolicy.describe(new Exception("x".repeat(1 << 20)))
+                        .length());
     }
 }

@@ -12,11 +12,11 @@ import com.tngtech.archunit.junit.ArchTest;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 
-/** Application code is guarded in one way: {@code catch (Throwable e)} and {@link UserFailures}. */
+/** Application code is guarded in one way: {@code catch (Throwable e)} and {@link ApplicationExceptionPolicy}. */
 @AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
 class UserCodeGuardTest {
     private static final List<String> PACKAGES = List.of(
@@ -54,7 +54,8 @@ class UserCodeGuardTest {
                         classes,
                         (method, block) -> catches(block, Throwable.class)
                                 && method.getMethodCallsFromSelf().stream()
-                                        .noneMatch(call -> call.getTargetOwner().isEquivalentTo(UserFailures.class)
+                                        .noneMatch(call -> call.getTargetOwner()
+                                                        .isEquivalentTo(ApplicationExceptionPolicy.class)
                                                 || call.getName().equals("addSuppressed"))), // try-with-resources
                 REMEDY);
     }

@@ -73,7 +73,8 @@ public final class HistoryStore extends AbstractPersistentActor {
         this.setup = setup;
         this.owner = owner;
         this.search = getContext()
-                .watch(getContext().actorOf(PageSearch.props(setup.persistenceId(), journalPluginId()), "search"));
+                .watch(getContext()
+                        .actorOf(JournalEventPageFinder.props(setup.persistenceId(), journalPluginId()), "search"));
     }
 
     /** Returns the persistence id under which {@code node} keeps the events of {@code group}. */
@@ -119,14 +120,15 @@ public final class HistoryStore extends AbstractPersistentActor {
         findFirst(Math.max(1, lastSequenceNr()), page -> true)
                 .whenComplete((last, failure) -> self.tell(
                         failure == null
-                                ? new LastPageRead(last.map(PageSearch.Located::page))
+                                ? new LastPageRead(last.map(JournalEventPageFinder.Located::page))
                                 : PoisonPill.getInstance(), // The end of the history is unknown.
                         self));
     }
 
-    private CompletionStage<Optional<PageSearch.Located>> findFirst(long lowest, Predicate<EventPage> isWanted) {
-        CompletableFuture<Optional<PageSearch.Located>> found = new CompletableFuture<>();
-        search.tell(new PageSearch.First(lowest, lastSequenceNr(), isWanted, found), getSelf());
+    private CompletionStage<Optional<JournalEventPageFinder.Located>> findFirst(
+            long lowest, Predicate<EventPage> isWanted) {
+        CompletableFuture<Optional<JournalEventPageFinder.Located>> found = new CompletableFuture<>();
+        search.tell(new JournalEventPageFinder.First(lowest, lastSequenceNr(), isWanted, found), getSelf());
         return found;
     }
 
@@ -136,7 +138,9 @@ public final class HistoryStore extends AbstractPersistentActor {
                 .match(LastPageRead.class, this::onOpened)
                 .match(Terminated.class, searchEnded -> getContext().stop(getSelf()))
                 .match(Add.class, this::add)
-                .match(Find.class, request -> search.tell(new PageSearch.From(lastSequenceNr(), request), getSelf()))
+                .match(
+                        Find.class,
+                        request -> search.tell(new JournalEventPageFinder.From(lastSequenceNr(), request), getSelf()))
                 .match(DeleteBefore.class, this::delete)
                 .match(DeleteMessagesSuccess.class, deleted -> {}) // Nothing waits for it.
                 .match(DeleteMessagesFailure.class, this::onDeleteFailure)
@@ -173,8 +177,8 @@ public final class HistoryStore extends AbstractPersistentActor {
         org.apache.pekko.actor.ActorRef self = getSelf();
         findFirst(1, page -> page.timeMillis() >= oldest)
                 .thenAccept(found -> self.tell(
-                        new DeleteBefore(
-                                found.map(PageSearch.Located::sequenceNr).orElse(last)),
+                        new DeleteBefore(found.map(JournalEventPageFinder.Located::sequenceNr)
+                                .orElse(last)),
                         self));
     }
 

@@ -18,7 +18,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.journal.segment.EventWrite;
 import org.uitto.journal.segment.StoredEvents;
 import scala.collection.Iterator;
@@ -175,7 +175,7 @@ final class EventCodec {
         try {
             return deserialize(persistenceId, event);
         } catch (Throwable thrown) {
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             throw new IllegalStateException(
                     "Event " + event.sequenceNr() + " of persistence id \"" + persistenceId
                             + "\" is intact, but the classes and serializers of this node cannot deserialize it: " + e,

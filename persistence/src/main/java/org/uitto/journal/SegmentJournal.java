@@ -16,7 +16,7 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.journal.segment.JournalDamagedException;
 import org.uitto.journal.segment.JournalRefusedException;
 import org.uitto.journal.segment.Replay;
@@ -135,7 +135,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
                             + "\". Persist smaller events, or fewer at once, or give the process more memory.",
                     e));
         } catch (Throwable thrown) { // Pekko would otherwise terminate the process or the journal.
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             return new JournalRequest.Rejected(new IllegalStateException(
                     "The events of persistence id \"" + message.persistenceId() + "\" cannot be serialized: " + e
                             + ". Is a class missing, or does an event contain a reference cycle?",

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
-import org.uitto.kryo.internal.builtin.InlineSerializer;
+import org.uitto.kryo.internal.builtin.LeafValueSerializer;
 
 /**
  * Serializes an actor reference as a string: its path with address and uid, or the shorter form of {@link AskHome}.
@@ -57,7 +57,7 @@ public final class ActorRefSerializer extends ImmutableSerializer<ActorRef<?>> {
 
     /** Returns the serializer of classic actor references, which uses the same string. */
     Serializer<org.apache.pekko.actor.ActorRef> classic() {
-        return new InlineSerializer<>(
+        return new LeafValueSerializer<>(
                 (output, ref) -> output.writeString(Serialization.serializedActorPath(ref)),
                 input -> Adapter.toClassic(resolver.resolveActorRef(readPath(input))));
     }

@@ -37,12 +37,12 @@ import java.util.function.ToIntFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
-import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.ThirdPartyCollectionType;
 import org.uitto.kryo.internal.builtin.ArraySerializer;
-import org.uitto.kryo.internal.builtin.BuiltInTimes;
 import org.uitto.kryo.internal.builtin.CollectionSerializer;
 import org.uitto.kryo.internal.builtin.EnumCollectionSerializers;
-import org.uitto.kryo.internal.builtin.InlineSerializer;
+import org.uitto.kryo.internal.builtin.JavaTimeSerializers;
+import org.uitto.kryo.internal.builtin.LeafValueSerializer;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 import org.uitto.kryo.internal.builtin.MapSerializer;
 
@@ -50,7 +50,7 @@ import org.uitto.kryo.internal.builtin.MapSerializer;
  * Registers the built-in types of the JDK and Pekko, with ids 1 to 99. Each format is released and pinned by a test: it
  * never changes, and its id is never reused.
  */
-final class BuiltInTypes implements BuiltInTimes.Sink {
+final class BuiltInTypes implements JavaTimeSerializers.Sink {
     private final RegistrationTableBuilder table;
     private final KryoLimits limits;
 
@@ -63,7 +63,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         registerPrimitives();
         registerArrays();
         registerNumbers();
-        BuiltInTimes.register(this);
+        JavaTimeSerializers.register(this);
         table.alias(ZoneId.of("Europe/Helsinki").getClass(), ZoneId.class);
         registerOptionals();
         registerImmutableCollections();
@@ -75,7 +75,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         inline(82, Done.class, (output, done) -> {}, input -> Done.getInstance());
         table.alias(Done.getInstance().getClass(), Done.class);
         table.builtInUnlessRegistered(83, StatusReply.class, new SuccessSerializer());
-        table.builtIn(LibrarySerializer.ID, LibraryType.class, new LibrarySerializer(limits.counts()));
+        table.builtIn(LibrarySerializer.ID, ThirdPartyCollectionType.class, new LibrarySerializer(limits.counts()));
     }
 
     private void registerPrimitives() {
@@ -96,7 +96,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         table.alias(float.class, Float.class);
         table.alias(double.class, Double.class);
         // Strings have their own encoding of null, which fields of type String rely on.
-        ImmutableSerializer<String> string = new InlineSerializer<>(Output::writeString, Input::readString);
+        ImmutableSerializer<String> string = new LeafValueSerializer<>(Output::writeString, Input::readString);
         string.setAcceptsNull(true);
         table.builtIn(9, String.class, string);
     }
@@ -298,12 +298,12 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
     }
 
     private void constant(int id, Object value) {
-        table.builtIn(id, value.getClass(), InlineSerializer.constant(value));
+        table.builtIn(id, value.getClass(), LeafValueSerializer.constant(value));
     }
 
     @Override
     public <T> void inline(int id, Class<T> type, BiConsumer<Output, T> writer, Function<Input, ? extends T> reader) {
-        table.builtIn(id, type, new InlineSerializer<>(writer, reader));
+        table.builtIn(id, type, new LeafValueSerializer<>(writer, reader));
     }
 
     private <A> void array(

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -147,7 +147,7 @@ public final class KryoCodec implements Extension {
             context.write(type, object);
             return context.output.toBytes();
         } catch (Throwable e) {
-            throw failures.unwritable(type, UserFailures.contain(e));
+            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
         } finally {
             release(context);
         }
@@ -169,7 +169,7 @@ public final class KryoCodec implements Extension {
             }
             return context.output.toBytes();
         } catch (Throwable e) {
-            throw failures.unwritable(type, UserFailures.contain(e));
+            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
         } finally {
             release(context);
         }
@@ -192,7 +192,7 @@ public final class KryoCodec implements Extension {
         try {
             context.write(type, object, output);
         } catch (Throwable e) {
-            throw failures.unwritable(type, UserFailures.contain(e));
+            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
         } finally {
             release(context);
         }
@@ -214,7 +214,7 @@ public final class KryoCodec implements Extension {
                     appendSchemas(context);
                 }
             } catch (Throwable thrown) {
-                Throwable e = UserFailures.contain(thrown);
+                Throwable e = ApplicationExceptionPolicy.contain(thrown);
                 if (KryoFailures.isOverflow(e) && buffer.remaining() < limits.maxMessageBytes()) {
                     throw new BufferOverflowException();
                 }
@@ -257,7 +257,7 @@ public final class KryoCodec implements Extension {
         } catch (KryoSerializationException tooLarge) {
             throw tooLarge;
         } catch (Throwable e) {
-            throw failures.unwritable(type, limit, UserFailures.contain(e));
+            throw failures.unwritable(type, limit, ApplicationExceptionPolicy.contain(e));
         }
     }
 
@@ -329,7 +329,7 @@ public final class KryoCodec implements Extension {
         try {
             return RestingValue.of(context.kryo, value, context.output);
         } catch (Throwable e) {
-            throw failures.unwritable(type, UserFailures.contain(e));
+            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
         } finally {
             release(context);
         }
@@ -341,7 +341,7 @@ public final class KryoCodec implements Extension {
         try {
             return resting.value(context.kryo, context.input);
         } catch (Throwable thrown) {
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             throw new UnreadableBytesException(
                     "A value that was serialized on this node cannot be deserialized: " + e, e);
         } finally {
@@ -394,7 +394,7 @@ public final class KryoCodec implements Extension {
      * registering the missing ones, or empty if there are none.
      */
     public Optional<String> missingRegistrations(Collection<? extends Type> types) {
-        DeclaredClasses declared = new DeclaredClasses(schemas);
+        UnregisteredClassFinder declared = new UnregisteredClassFinder(schemas);
         types.forEach(declared::visit);
         return declared.unregistered().isEmpty()
                 ? Optional.empty()
@@ -450,7 +450,8 @@ public final class KryoCodec implements Extension {
         try {
             object = context.read(type, context.input, writtenAs, omissions);
         } catch (Throwable e) {
-            throw failures.unreadable(type, length, context.input.position() - offset, UserFailures.contain(e));
+            throw failures.unreadable(
+                    type, length, context.input.position() - offset, ApplicationExceptionPolicy.contain(e));
         }
         if (object == null || context.input.remaining() > 0) {
             throw failures.trailing(type, length, context.input.remaining());

@@ -111,7 +111,7 @@ final class KryoContext {
         return output.getBuffer().length + scratch.length + input.heldBytes();
     }
 
-    /** Prepares for the next message of the same {@link KryoBatch}, with the same limit. */
+    /** Prepares for the next message of the same {@link ThreadBoundKryoContext}, with the same limit. */
     void reset() {
         kryo.reset();
         output.reset();

@@ -7,7 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.ConfigurationException;
-import org.uitto.kryo.internal.io.CountLimit;
+import org.uitto.kryo.internal.io.CollectionSizeCodec;
 import org.uitto.kryo.internal.io.GuardedInput;
 
 /**
@@ -79,7 +79,7 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
      * @throws KryoException if fewer bytes remain
      */
     public int readLength(Input input) {
-        return CountLimit.readWithin(input, 1);
+        return CollectionSizeCodec.readWithin(input, 1);
     }
 
     /**
@@ -87,7 +87,7 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
      * would load a large state into one array.
      */
     public static long bytesLeft(Input input) {
-        return CountLimit.bytesLeft(input);
+        return CollectionSizeCodec.bytesLeft(input);
     }
 
     /** Returns the setting and its value, for an error message. */
@@ -106,7 +106,7 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
         }
     }
 
-    CountLimit counts() {
-        return new CountLimit(maxCollectionSize);
+    CollectionSizeCodec counts() {
+        return new CollectionSizeCodec(maxCollectionSize);
     }
 }

@@ -23,13 +23,13 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
 
     private final int identifier;
     private final KryoCodec codec;
-    private final KryoBatch batch;
+    private final ThreadBoundKryoContext batch;
 
     /** Reads the identifier from {@code pekko.actor.serialization-identifiers}. */
     public KryoSerializer(ExtendedActorSystem system) {
         this.identifier = system.settings().config().getInt(IDENTIFIER);
         this.codec = KryoCodec.get(system);
-        this.batch = new KryoBatch(codec);
+        this.batch = new ThreadBoundKryoContext(codec);
     }
 
     @Override

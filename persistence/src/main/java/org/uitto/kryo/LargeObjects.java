@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.io.ChunkedInput;
 import org.uitto.kryo.internal.io.ChunkedOutput;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -51,7 +51,7 @@ public final class LargeObjects {
             output.finish();
             return context.schemas();
         } catch (Throwable e) {
-            throw codec.failures().unwritable(type, UserFailures.contain(e));
+            throw codec.failures().unwritable(type, ApplicationExceptionPolicy.contain(e));
         } finally {
             codec.release(context);
         }
@@ -79,7 +79,11 @@ public final class LargeObjects {
             throw sourceFailure.isPresent()
                     ? sourceFailure.get()
                     : codec.failures()
-                            .unreadable(type, lengthBytes, lengthBytes - input.remaining(), UserFailures.contain(e));
+                            .unreadable(
+                                    type,
+                                    lengthBytes,
+                                    lengthBytes - input.remaining(),
+                                    ApplicationExceptionPolicy.contain(e));
         } finally {
             codec.release(context);
         }

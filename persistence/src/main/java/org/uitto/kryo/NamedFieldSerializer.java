@@ -21,7 +21,7 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
  * Serializes an ordinary class as Kryo does: its fields in the order of their names. If the writer's schema is known,
- * fields are matched by name, see {@link ReadPlan}; otherwise the class must be unchanged.
+ * fields are matched by name, see {@link SchemaFieldMapping}; otherwise the class must be unchanged.
  */
 final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     /** The field types whose values need no type check after reading. */
@@ -95,7 +95,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
 
     @Override
     public T read(Kryo kryo, Input input, Class<? extends T> type) {
-        ReadPlan plan = plans.next();
+        SchemaFieldMapping plan = plans.next();
         T object = plan == null || plan.isSame() ? super.read(kryo, input, type) : readByName(kryo, input, type, plan);
         for (Field field : checkedFields) {
             checkType(field, object);
@@ -103,13 +103,13 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         return object;
     }
 
-    private T readByName(Kryo kryo, Input input, Class<? extends T> type, ReadPlan plan) {
+    private T readByName(Kryo kryo, Input input, Class<? extends T> type, SchemaFieldMapping plan) {
         T object = create(kryo, input, type);
         CachedField[] fields = getFields();
         boolean[] read = new boolean[fields.length];
         for (int i = 0; i < plan.written().size(); i++) {
             int target = plan.target(i);
-            if (target == ReadPlan.SKIPPED) {
+            if (target == SchemaFieldMapping.SKIPPED) {
                 skipper.skip(kryo, input, plan.written().get(i));
             } else {
                 fields[target].read(input, object);

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
-/** Finds the {@link ReadPlan} for the next object, and caches the last one. One per serializer and Kryo instance. */
+/** Finds the {@link SchemaFieldMapping} for the next object, and caches the last one. One per serializer and Kryo instance. */
 @SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
 final class ReadPlanCache {
     private final Class<?> type;
@@ -13,7 +13,7 @@ final class ReadPlanCache {
     private final RegistrationTable table;
     private @Nullable ClassShapes latestSchemas;
     private @Nullable ClassSchema latestSchema;
-    private @Nullable ReadPlan latest;
+    private @Nullable SchemaFieldMapping latest;
 
     ReadPlanCache(Class<?> type, @Nullable ClassSchema own, ReadContext context, RegistrationTable table) {
         this.type = type;
@@ -24,7 +24,7 @@ final class ReadPlanCache {
 
     /** Returns the plan for the next object; null if the writer's schema is unknown. */
     @Nullable
-    ReadPlan next() {
+    SchemaFieldMapping next() {
         ClassShapes schemas = context.schemas();
         if (schemas == null || own == null) {
             return null;
@@ -32,7 +32,7 @@ final class ReadPlanCache {
         if (schemas != latestSchemas || latest == null) {
             ClassSchema written = schemas.find(own.id());
             if (latest == null || written != latestSchema) {
-                latest = ReadPlan.of(type, own, written, table);
+                latest = SchemaFieldMapping.of(type, own, written, table);
                 latestSchema = written;
             }
             latestSchemas = schemas;

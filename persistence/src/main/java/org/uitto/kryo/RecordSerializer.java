@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RecordField;
@@ -23,7 +23,7 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
  * Serializes a record: the number of components, then each in declaration order. A primitive or String component is
  * written without a class id, any other with one.
  *
- * <p>If the writer's schema is known, components are matched by name, see {@link ReadPlan}. Otherwise the data is
+ * <p>If the writer's schema is known, components are matched by name, see {@link SchemaFieldMapping}. Otherwise the data is
  * assumed to come from a version of the class that at most lacks trailing components. A missing component is read as 0,
  * false, an empty {@code Optional}, {@code OptionalInt} and so on, or null.
  */
@@ -89,7 +89,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
             try {
                 field.write(kryo, output, record);
             } catch (Throwable e) {
-                throw traced(UserFailures.contain(e), field.name());
+                throw traced(ApplicationExceptionPolicy.contain(e), field.name());
             }
         }
     }
@@ -97,7 +97,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     @Override
     public Record read(Kryo kryo, Input input, Class<? extends Record> same) {
         int written = input.readVarInt(true);
-        ReadPlan plan = plans.next();
+        SchemaFieldMapping plan = plans.next();
         if (plan != null && written != plan.written().size()) {
             throw new KryoException("A " + type.getName() + " has " + Integer.toUnsignedString(written)
                     + " components, but its schema has " + plan.written().size() + ".");
@@ -107,7 +107,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         try {
             return (Record) (Object) constructor.invokeExact(values);
         } catch (Throwable thrown) {
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             throw new KryoException(
                     "The constructor of " + type.getName() + " rejected the values that were read: " + e, e);
         }
@@ -135,7 +135,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         return values;
     }
 
-    private Object[] readByName(Kryo kryo, Input input, ReadPlan plan) {
+    private Object[] readByName(Kryo kryo, Input input, SchemaFieldMapping plan) {
         Object[] values = new Object[fields.length];
         for (int i = 0; i < fields.length; i++) {
             values[i] = fields[i].absent();
@@ -143,7 +143,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         for (int i = 0; i < plan.written().size(); i++) {
             FieldSchema part = plan.written().get(i);
             try {
-                if (plan.target(i) == ReadPlan.SKIPPED) {
+                if (plan.target(i) == SchemaFieldMapping.SKIPPED) {
                     skipper.skip(kryo, input, part);
                 } else {
                     values[plan.target(i)] = fields[plan.target(i)].read(kryo, input);

@@ -12,14 +12,14 @@ import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.ClassFields;
-import org.uitto.kryo.internal.ContainerView;
+import org.uitto.kryo.internal.CollectionContents;
 import org.uitto.kryo.internal.HashCodes;
-import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.ThirdPartyCollectionType;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 import scala.collection.mutable.ListBuffer;
 
 /**
- * Serializes a {@link LibraryType} to which the application has given an id, as versions 0.1 and 0.2 required. One per Kryo instance.
+ * Serializes a {@link ThirdPartyCollectionType} to which the application has given an id, as versions 0.1 and 0.2 required. One per Kryo instance.
  *
  * <p>Those versions wrote the internal fields. That format is still written for every value for which they could write
  * it, so that their nodes can read it; hash tables are rebuilt when they are read. Any other value is written by {@link
@@ -28,7 +28,7 @@ import scala.collection.mutable.ListBuffer;
  */
 final class RegisteredLibrarySerializer extends Serializer<Object> {
     /** The serializer factory of a registration that this class handles. */
-    record Factory(Class<?> type, LibraryType library) implements Function<Kryo, Serializer<?>> {
+    record Factory(Class<?> type, ThirdPartyCollectionType library) implements Function<Kryo, Serializer<?>> {
         @Override
         public Serializer<?> apply(Kryo kryo) {
             return new RegisteredLibrarySerializer(type, library, (UittoKryo) kryo);
@@ -44,14 +44,14 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
         boolean isWithinFields;
     }
 
-    private final LibraryType library;
+    private final ThirdPartyCollectionType library;
     private final int id;
     private final Progress progress;
     private final @Nullable Serializer<Object> byFields;
     private final boolean canWriteFields;
 
     @SuppressWarnings("unchecked")
-    private RegisteredLibrarySerializer(Class<?> type, LibraryType library, UittoKryo kryo) {
+    private RegisteredLibrarySerializer(Class<?> type, ThirdPartyCollectionType library, UittoKryo kryo) {
         this.library = library;
         this.id = kryo.schemas().idOf(type);
         this.progress = kryo.libraryProgress();
@@ -136,10 +136,11 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
             return value;
         }
         // Stored hash codes may be those of another JVM, and a ListBuffer refers to its last cell twice.
-        ContainerView contents = library.contents(value);
+        CollectionContents contents = library.contents(value);
         return HashCodes.areStable(contents) && !(value instanceof ListBuffer)
                 ? value
                 : library.factory()
-                        .create(new LibraryType.Parts(kryo.getClassLoader(), contents.comparator(), contents.toList()));
+                        .create(new ThirdPartyCollectionType.Parts(
+                                kryo.getClassLoader(), contents.comparator(), contents.toList()));
     }
 }

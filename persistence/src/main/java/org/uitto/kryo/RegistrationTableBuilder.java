@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.ThirdPartyCollectionType;
 import org.uitto.kryo.internal.builtin.CollectionSerializer;
 import org.uitto.kryo.internal.builtin.MapSerializer;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -60,7 +60,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     @Override
     public void register(Class<?> type, int id) {
         requireConcrete(type, id);
-        LibraryType library = LibraryType.of(type);
+        ThirdPartyCollectionType library = ThirdPartyCollectionType.of(type);
         if (library == null) {
             put(type, id, kryo -> kryo.getDefaultSerializer(type));
         } else {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
@@ -66,7 +66,7 @@ public final class StoredValue {
         try {
             return RestingValue.read(kryo, input);
         } catch (Throwable e) {
-            UserFailures.contain(e);
+            ApplicationExceptionPolicy.contain(e);
             guarded.rewindCapture();
             own.skipper().skipObject(kryo, input);
             return new StoredValue(guarded.captured(), writtenAs);
@@ -90,7 +90,8 @@ public final class StoredValue {
             value = context.kryo.readClassAndObject(context.input);
         } catch (Throwable e) {
             throw new UnreadableBytesException(
-                    "it cannot be deserialized: " + UserFailures.describe(e), UserFailures.contain(e));
+                    "it cannot be deserialized: " + ApplicationExceptionPolicy.describe(e),
+                    ApplicationExceptionPolicy.contain(e));
         } finally {
             codec.release(context);
         }

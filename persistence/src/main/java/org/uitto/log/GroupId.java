@@ -9,7 +9,7 @@ public record GroupId(String value) implements Comparable<GroupId> {
     private static final int MAX_CHARS = 100;
 
     public GroupId {
-        if (!Names.isValid(value, MAX_CHARS)) {
+        if (!NodeAndGroupNameValidator.isValid(value, MAX_CHARS)) {
             throw new IllegalArgumentException("Invalid group id \"" + value
                     + "\": it must have 1 to 100 letters, digits, '.', '-' or '_' and start with"
                     + " a letter or digit.");

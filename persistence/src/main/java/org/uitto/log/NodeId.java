@@ -10,7 +10,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
     private static final int MAX_CHARS = 64;
 
     public NodeId {
-        if (!Names.isValid(value, MAX_CHARS)) {
+        if (!NodeAndGroupNameValidator.isValid(value, MAX_CHARS)) {
             throw new IllegalArgumentException("Invalid node id \"" + value
                     + "\": it must have 1 to 64 letters, digits, '.', '-' or '_' and start with a"
                     + " letter or digit.");

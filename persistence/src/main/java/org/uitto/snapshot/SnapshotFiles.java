@@ -74,7 +74,7 @@ final class SnapshotFiles implements Closeable {
                                         + " restore its name."));
             }
         }
-        Optional<Identity> found = Identity.read(folder);
+        Optional<SnapshotStoreIdentityFile> found = SnapshotStoreIdentityFile.read(folder);
         if (found.isEmpty() && !index.isEmpty()) {
             throw new SnapshotDamagedException(folder.path() + "/" + FileNames.IDENTITY
                     + " is missing, so the owner of the snapshots in the folder is unknown. Nothing was changed."
@@ -85,11 +85,11 @@ final class SnapshotFiles implements Closeable {
         }
         // What is found now must also be found after a loss of power.
         folder.force();
-        Identity identity;
+        SnapshotStoreIdentityFile identity;
         if (found.isPresent()) {
             identity = found.get().claimedBy(folder, settings.owner());
         } else {
-            identity = new Identity(settings.newStoreId(), settings.owner());
+            identity = new SnapshotStoreIdentityFile(settings.newStoreId(), settings.owner());
             identity.write(folder);
         }
         return new SnapshotFiles(folder, settings, new SnapshotFormat(identity.storeId()), index, warnings);

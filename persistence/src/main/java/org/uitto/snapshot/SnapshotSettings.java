@@ -90,7 +90,7 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
         failIfOwnedBy(OwnedFolder.of(directory, owner).other());
         folder.lock();
         try {
-            Identity.read(folder);
+            SnapshotStoreIdentityFile.read(folder);
             return folder;
         } catch (IOException | RuntimeException e) {
             folder.close();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.uitto.kryo.internal.builtin.InlineSerializer;
+import org.uitto.kryo.internal.builtin.LeafValueSerializer;
 
 /** Tests which registrations prevent an actor system from starting. */
 final class RegistrationTest {
@@ -171,7 +171,7 @@ final class RegistrationTest {
             registrations.register(
                     Messages.OldPoint.class,
                     900,
-                    new InlineSerializer<Messages.OldPoint>(
+                    new LeafValueSerializer<Messages.OldPoint>(
                             (output, point) -> output.writeByte(point.x()),
                             input -> new Messages.OldPoint(input.readByte())));
         }
@@ -184,7 +184,7 @@ final class RegistrationTest {
         @Override
         public void register(KryoRegistrations registrations) {
             registrations.register(
-                    Messages.Incremented.class, 1001, kryo -> new InlineSerializer<>(Nested::write, Nested::read));
+                    Messages.Incremented.class, 1001, kryo -> new LeafValueSerializer<>(Nested::write, Nested::read));
         }
 
         private static KryoCodec codec() {

@@ -29,7 +29,7 @@ final class BackupFormat {
     /** See {@link BackupLabel#toBytes}. */
     static final byte LABEL = 1;
 
-    /** See {@link GroupLabel#toBytes}. */
+    /** See {@link GroupSectionHeader#toBytes}. */
     static final byte GROUP = 2;
 
     /** See {@link BackupLayout#ofBatches}. */

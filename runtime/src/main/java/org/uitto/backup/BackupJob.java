@@ -68,7 +68,7 @@ final class BackupJob {
         Optional<UnusableBackupException> first = Optional.empty();
         for (GroupId group : groups) {
             try {
-                return new GroupCopy(backupCluster, group, request.timeout(), unresponsive)
+                return new SnapshotAndLogCopier(backupCluster, group, request.timeout(), unresponsive)
                         .source()
                         .extent()
                         .cluster();
@@ -152,9 +152,9 @@ final class BackupJob {
     private void write(BackupWriter writer, GroupId group, Optional<Contents> before) throws IOException {
         Optional<BackupSummary.Ending> earlier = before.flatMap(contents -> contents.endingOf(group));
         BackupWriter.Mark begin = writer.mark();
-        GroupCopy copy = new GroupCopy(backupCluster, group, request.timeout(), unresponsive);
+        SnapshotAndLogCopier copy = new SnapshotAndLogCopier(backupCluster, group, request.timeout(), unresponsive);
         for (int attempt = 1; ; attempt++) {
-            GroupCopy.Source source = copy.source();
+            SnapshotAndLogCopier.Source source = copy.source();
             boolean isIncremental = earlier.isPresent()
                     && copy.reachesBackTo(
                             source, earlier.get().last(), earlier.get().configuration());
@@ -166,7 +166,7 @@ final class BackupJob {
                 return;
             }
             writer.truncateTo(begin);
-            if (attempt == GroupCopy.MAX_ATTEMPTS) {
+            if (attempt == SnapshotAndLogCopier.MAX_ATTEMPTS) {
                 throw new UnusableBackupException(
                         "The log of " + group + " was compacted faster than it could be read, " + attempt
                                 + " times in a row. Run the backup closer to the nodes, or when the write load is lower.");
@@ -176,12 +176,16 @@ final class BackupJob {
 
     /** Attempts the copy. If the source has failed, returns false so that the caller retries with another replica. */
     private static boolean tryWrite(
-            GroupCopy copy, BackupWriter writer, GroupCopy.Source source, LogPosition after, int attempt)
+            SnapshotAndLogCopier copy,
+            BackupWriter writer,
+            SnapshotAndLogCopier.Source source,
+            LogPosition after,
+            int attempt)
             throws IOException {
         try {
             return copy.write(writer, source, after);
         } catch (UnusableBackupException e) {
-            if (attempt == GroupCopy.MAX_ATTEMPTS) {
+            if (attempt == SnapshotAndLogCopier.MAX_ATTEMPTS) {
                 throw e;
             }
             return false;

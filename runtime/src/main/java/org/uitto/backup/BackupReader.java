@@ -29,7 +29,7 @@ final class BackupReader {
     interface Visitor {
         default void label(BackupLabel label) throws IOException {}
 
-        default void group(GroupLabel label) throws IOException {}
+        default void group(GroupSectionHeader label) throws IOException {}
 
         default void entries(List<EntryBatch> batches) throws IOException {}
 
@@ -146,7 +146,7 @@ final class BackupReader {
                 visitor.label(label);
             }
             case BackupFormat.GROUP -> {
-                GroupLabel label = GroupLabel.ofBytes(body);
+                GroupSectionHeader label = GroupSectionHeader.ofBytes(body);
                 isInHistory = label.group().equals(historyName);
                 if (!isInHistory) {
                     visitor.group(label);

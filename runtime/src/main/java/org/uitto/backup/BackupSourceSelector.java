@@ -1,7 +1,7 @@
 package org.uitto.backup;
 
 import java.util.List;
-import org.uitto.backup.GroupCopy.Source;
+import org.uitto.backup.SnapshotAndLogCopier.Source;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 

@@ -69,7 +69,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
         final Map<GroupId, Ending> endings = new LinkedHashMap<>();
         BackupLabel label = new BackupLabel(0, "", Instant.EPOCH, Optional.empty());
 
-        private @Nullable GroupLabel group;
+        private @Nullable GroupSectionHeader group;
         private @Nullable SnapshotInfo snapshot;
         private CRC32C sum = new CRC32C();
         private long chunkBytes;
@@ -87,7 +87,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
         }
 
         @Override
-        public void group(GroupLabel found) {
+        public void group(GroupSectionHeader found) {
             group = found;
             snapshot = null;
             sum = new CRC32C();
@@ -122,7 +122,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
 
         @Override
         public void endOfGroup(LogPosition end) {
-            GroupLabel found = group;
+            GroupSectionHeader found = group;
             check(found != null, "a group has no name");
             if (found == null) {
                 return;

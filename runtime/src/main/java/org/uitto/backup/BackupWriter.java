@@ -20,7 +20,7 @@ final class BackupWriter implements Closeable {
      */
     private static final int SYNC_INTERVAL_BYTES = 4 * 1024 * 1024;
 
-    private final PartFile file;
+    private final PartialBackupFile file;
     private final FileChannel channel;
     private final GroupId historyName;
     private boolean isInHistory;
@@ -31,7 +31,7 @@ final class BackupWriter implements Closeable {
     /** A position to which the file can be truncated. */
     record Mark(long position, long records, int groups) {}
 
-    private BackupWriter(PartFile file, BackupLabel label) {
+    private BackupWriter(PartialBackupFile file, BackupLabel label) {
         this.historyName = BackupFormat.historyName(label);
         this.file = file;
         this.channel = file.channel();
@@ -43,7 +43,7 @@ final class BackupWriter implements Closeable {
      * @throws UnusableBackupException if {@code target} exists or is being written
      */
     static BackupWriter create(Path target, BackupLabel label) throws IOException {
-        BackupWriter writer = new BackupWriter(PartFile.create(target), label);
+        BackupWriter writer = new BackupWriter(PartialBackupFile.create(target), label);
         try {
             writer.channel.write(ByteBuffer.allocate(BackupFormat.HEADER_BYTES)
                     .put(BackupFormat.MAGIC)
@@ -85,12 +85,13 @@ final class BackupWriter implements Closeable {
     }
 
     /** Appends a page to the event history of {@code group}, the group that has just ended. */
-    void history(GroupLabel group, EventPage page) throws IOException {
+    void history(GroupSectionHeader group, EventPage page) throws IOException {
         if (!isInHistory) {
             isInHistory = true;
             record(
                     BackupFormat.GROUP,
-                    new GroupLabel(historyName, group.source(), group.after(), group.configuration()).toBytes());
+                    new GroupSectionHeader(historyName, group.source(), group.after(), group.configuration())
+                            .toBytes());
         }
         record(BackupFormat.CHUNK, page.toBytes());
     }

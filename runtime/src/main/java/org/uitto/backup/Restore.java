@@ -195,7 +195,7 @@ public final class Restore {
         }
 
         @Override
-        public void group(GroupLabel label) throws UnusableBackupException {
+        public void group(GroupSectionHeader label) throws UnusableBackupException {
             Integer begin = fullBackupIndexes.get(label.group().value());
             group = label.group();
             history = null;

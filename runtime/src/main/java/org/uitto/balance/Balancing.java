@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -73,8 +73,8 @@ public final class Balancing {
     }
 
     private BalancePlan computePlan(BalanceGoal goal, Duration timeout) {
-        ClusterQuery query = new ClusterQuery(access, goal, timeout);
-        return new PlanWriter(goal, query.run(), query.unresponsiveGroups()).plan();
+        ReplicaStatusCollector query = new ReplicaStatusCollector(access, goal, timeout);
+        return new BalancePlanBuilder(goal, query.run(), query.unresponsiveGroups()).plan();
     }
 
     /**
@@ -88,7 +88,7 @@ public final class Balancing {
         CompletableFuture<MoveOutcome> outcome = CompletableFuture.supplyAsync(
                         () -> new MoveOperation(system, access, move, timeout).run(), executor)
                 .thenCompose(Function.identity());
-        Stages.direct(system.getWhenTerminated())
+        CompletionStageConverter.direct(system.getWhenTerminated())
                 .thenRun(() -> outcome.completeExceptionally(
                         new IllegalStateException("The actor system terminated before the move completed")));
         return outcome;

@@ -42,7 +42,7 @@ import org.uitto.log.TermAndVote;
  * <p>Sending entries is a separate rule, {@link #replicate()}, which runs after every other rule, so that the entries
  * that have accumulated are sent as one batch.
  *
- * <p>The rules beyond the figure are in {@link ReadRules}, {@link MemberRules}, {@link TransferRules},
+ * <p>The rules beyond the figure are in {@link ReadRules}, {@link MemberRules}, {@link LeadershipTransferRules},
  * {@link LeaderRejoinRules} and {@link QuiescenceRules}.
  */
 @InternalApi
@@ -353,7 +353,7 @@ public final class LeaderRules extends Rules<Leader> {
 
     /**
      * Transfers leadership to {@code wanted}, or to the voter that can take over soonest, see
-     * {@link TransferRules#start}.
+     * {@link LeadershipTransferRules#start}.
      */
     public Transition onTransfer(Optional<NodeId> wanted) {
         return transfers(state).start(wanted);
@@ -364,8 +364,8 @@ public final class LeaderRules extends Rules<Leader> {
         return advance(state.withTransfers(state.transfers().withProposalsHeld()));
     }
 
-    private TransferRules transfers(Leader leader) {
-        return new TransferRules(node, leader, nowNanos);
+    private LeadershipTransferRules transfers(Leader leader) {
+        return new LeadershipTransferRules(node, leader, nowNanos);
     }
 
     /**

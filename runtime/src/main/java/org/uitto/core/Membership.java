@@ -121,7 +121,7 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
             return Optional.of(new Refusal(
                     true, "The leader is new, and not enough voters have replied to it yet. Try again in a moment."));
         }
-        return new AgreementRules(node, confirmedResponsive()).refusalOf(change);
+        return new ProtocolUpgradeRules(node, confirmedResponsive()).refusalOf(change);
     }
 
     /** Reports two nodes with the same address: one would receive the messages for the other. */

@@ -23,7 +23,7 @@
  *
  * <p>Each extension has its own class: pre-vote ({@link org.uitto.core.PreCandidateRules}), reads
  * ({@link org.uitto.core.ReadRules}), membership changes ({@link org.uitto.core.MemberRules}) and leadership transfer
- * ({@link org.uitto.core.TransferRules}). Two are not in the paper or the thesis: the handling of lost or replaced
+ * ({@link org.uitto.core.LeadershipTransferRules}). Two are not in the paper or the thesis: the handling of lost or replaced
  * disks ({@link org.uitto.core.StorageRules}) and the quiescence of idle groups
  * ({@link org.uitto.core.QuiescenceRules}).
  *

@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /**
  * A direct-mapped cache of the most recently used entities, with their deserialized states and behaviors. An entity's
@@ -33,7 +33,7 @@ final class ActiveEntityCache<Command> {
     private final EntityTypeKey<Command> key;
     private final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
     private final KryoCodec codec;
-    private final StateGuard guard;
+    private final MutableStateCopier guard;
     private final @Nullable ActiveEntity<Command>[] entries;
 
     // Per bucket. The occupant is usually another entity and not in the CPU cache; these arrays avoid dereferencing it.
@@ -47,7 +47,7 @@ final class ActiveEntityCache<Command> {
             EntityTypeKey<Command> key,
             Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
             KryoCodec codec,
-            StateGuard guard,
+            MutableStateCopier guard,
             int count) {
         this.key = key;
         this.behaviors = behaviors;

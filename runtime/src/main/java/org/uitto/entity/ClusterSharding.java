@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 
@@ -109,7 +109,7 @@ public final class ClusterSharding implements Extension {
         return askAllGroups(
                 typeKey,
                 timeout,
-                (group, remaining) -> Stages.of(
+                (group, remaining) -> CompletionStageConverter.of(
                         system,
                         Raft.get(system)
                                 .<EntityCommand<?>, Integer>read(

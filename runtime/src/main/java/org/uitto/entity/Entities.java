@@ -22,7 +22,12 @@ import scala.math.Ordering$;
  */
 public final class Entities implements KryoSerializable {
     static final Entities NONE = new Entities(
-            EntityMap.empty(SliceTable.EMPTY), emptySet(), emptySet(), EntityMap.empty(IdTrie.empty()), null, null);
+            EntityMap.empty(SliceEntityRecords.EMPTY),
+            emptySet(),
+            emptySet(),
+            EntityMap.empty(IdTrie.empty()),
+            null,
+            null);
 
     /** The approximate maximum total length of the ids in one page. */
     private static final int MAX_PAGE_CHARS = 30_000;
@@ -30,7 +35,7 @@ public final class Entities implements KryoSerializable {
     private final EntityMap<EntityRecord> records;
 
     /** The next timer of each entity that has timers. */
-    private final TreeSet<NextTimer> timers;
+    private final TreeSet<EntityTimerDeadline> timers;
 
     /** The ids of the entities whose record is a {@link FailedEntityRecord}. */
     private final TreeSet<String> failedIds;
@@ -46,7 +51,7 @@ public final class Entities implements KryoSerializable {
 
     private Entities(
             EntityMap<EntityRecord> records,
-            TreeSet<NextTimer> timers,
+            TreeSet<EntityTimerDeadline> timers,
             TreeSet<String> failedIds,
             EntityMap<ImportOffset> imports,
             @Nullable KryoCodec codec,
@@ -93,13 +98,13 @@ public final class Entities implements KryoSerializable {
         return range == null ? 0 : range.groups();
     }
 
-    /** Prefetches these entities into the CPU cache. Returns the result of {@link SliceTable#prefetch}. */
+    /** Prefetches these entities into the CPU cache. Returns the result of {@link SliceEntityRecords#prefetch}. */
     int prefetch(EntityTypeKey<?> key, List<String> ids) {
-        List<SliceTable> tables = new ArrayList<>(ids.size());
+        List<SliceEntityRecords> tables = new ArrayList<>(ids.size());
         for (String id : ids) {
-            tables.add((SliceTable) records.slice(key.sliceOf(id)));
+            tables.add((SliceEntityRecords) records.slice(key.sliceOf(id)));
         }
-        return SliceTable.prefetch(tables, ids);
+        return SliceEntityRecords.prefetch(tables, ids);
     }
 
     /** Returns the number of entities. */
@@ -146,12 +151,15 @@ public final class Entities implements KryoSerializable {
         return first(failedIds, limit);
     }
 
-    private TreeSet<NextTimer> timers(String entityId, @Nullable EntityRecord before, @Nullable EntityRecord after) {
-        TreeSet<NextTimer> changed = timers;
-        if (before instanceof TimedEntityRecord timed) {
-            changed = changed.excl(NextTimer.of(timed.times(), entityId));
+    private TreeSet<EntityTimerDeadline> timers(
+            String entityId, @Nullable EntityRecord before, @Nullable EntityRecord after) {
+        TreeSet<EntityTimerDeadline> changed = timers;
+        if (before instanceof EntityRecordWithTimers timed) {
+            changed = changed.excl(EntityTimerDeadline.of(timed.times(), entityId));
         }
-        return after instanceof TimedEntityRecord timed ? changed.incl(NextTimer.of(timed.times(), entityId)) : changed;
+        return after instanceof EntityRecordWithTimers timed
+                ? changed.incl(EntityTimerDeadline.of(timed.times(), entityId))
+                : changed;
     }
 
     /** Returns the import offset of each imported entity, including those that were deleted since. */
@@ -177,7 +185,7 @@ public final class Entities implements KryoSerializable {
     }
 
     /** Returns the next {@code limit} timers, the earliest first. */
-    List<NextTimer> nextTimers(int limit) {
+    List<EntityTimerDeadline> nextTimers(int limit) {
         return first(timers, limit);
     }
 
@@ -191,7 +199,7 @@ public final class Entities implements KryoSerializable {
     }
 
     /** Returns the next timers of all entities, the earliest first. */
-    Stream<NextTimer> timers() {
+    Stream<EntityTimerDeadline> timers() {
         return StreamConverters.asJavaSeqStream(timers);
     }
 

@@ -18,7 +18,7 @@ import org.uitto.kryo.StoredValue;
  * Serializes all entities of a group. Layout: the first slice and the number of slices (varints) and, unless these are
  * all slices, the number of groups of the type (varint). Then, for each slice, its number of entities (varint) and,
  * sorted by id, each id (string) and state with its class. The state of an entity with timers is wrapped in a
- * {@link TimedEntityRecord}, and a failed entity is a {@link FailedEntityRecord}. Equal states have equal bytes, whether the
+ * {@link EntityRecordWithTimers}, and a failed entity is a {@link FailedEntityRecord}. Equal states have equal bytes, whether the
  * entities are active or passivated. Until the number of groups is set, there are no slices.
  *
  * <p>If entities were imported, the total number of slices precedes the first slice, and the {@linkplain #writeImports

@@ -12,12 +12,12 @@ import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /**
  * The definition of an entity type: its key and a factory for the behavior of each entity. Immutable.
@@ -141,7 +141,7 @@ public final class Entity<Command, E> {
     /** Returns the options and signal handlers that have no effect. */
     List<String> ignoredOptions() {
         List<String> all = new ArrayList<>(ignoredOptions);
-        new HostedBehavior<>(example())
+        new NestedBehaviorAdapter<>(example())
                 .signals().stream()
                         .filter(signal -> !DELIVERED_SIGNALS.contains(signal))
                         .forEach(signal -> all.add("the handler of " + signal.getSimpleName()));
@@ -156,7 +156,7 @@ public final class Entity<Command, E> {
      * @throws ConfigurationException if the declared event or state types cannot be serialized
      */
     public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> hostBehavior(ActorSystem<?> system) {
-        return host(system, HostSetup.SINGLE_GROUP);
+        return host(system, EntityHostParameters.SINGLE_GROUP);
     }
 
     /** The former name of {@link #hostBehavior}. */
@@ -165,7 +165,8 @@ public final class Entity<Command, E> {
     }
 
     /** Returns the behavior that hosts the entities of one group. Throws the same exceptions as {@link #hostBehavior}. */
-    ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> host(ActorSystem<?> system, HostSetup setup) {
+    ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> host(
+            ActorSystem<?> system, EntityHostParameters setup) {
         return new EntityHost<>(
                 system,
                 typeKey,
@@ -178,7 +179,7 @@ public final class Entity<Command, E> {
     /** Returns the classes of the behavior and of its empty state. Throws the same exceptions as {@link #hostBehavior}. */
     List<Class<?>> hostedClasses(ActorSystem<?> system) {
         ReplicatedBehavior<Command, ?, ?> example = example();
-        Object emptyState = new HostedBehavior<>(example).emptyState();
+        Object emptyState = new NestedBehaviorAdapter<>(example).emptyState();
         missing(system, example, emptyState).ifPresent(missing -> {
             throw new ConfigurationException("uitto.kryo.registrations: the commands, events or states of entity type "
                     + typeKey.name() + " cannot be serialized. " + missing);
@@ -194,7 +195,7 @@ public final class Entity<Command, E> {
             try {
                 return behavior(id);
             } catch (Throwable e) {
-                refusal.addSuppressed(UserFailures.contain(e));
+                refusal.addSuppressed(ApplicationExceptionPolicy.contain(e));
             }
         }
         throw refusal;
@@ -216,7 +217,7 @@ public final class Entity<Command, E> {
 
     private static Optional<String> missing(
             ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> example, @Nullable Object emptyState) {
-        Optional<String> missing = HostedBehavior.missingClasses(system, example);
+        Optional<String> missing = NestedBehaviorAdapter.missingClasses(system, example);
         if (missing.isPresent() || emptyState == null) {
             return missing;
         }

@@ -15,7 +15,7 @@ public sealed interface EntityEvent extends KryoSerializable {
 
     /**
      * Sets the deadlines of an entity's timers, as two numbers per timer; see
-     * {@link org.uitto.replicated.internal.behavior.HostedTimers}.
+     * {@link org.uitto.replicated.internal.behavior.NestedBehaviorTimers}.
      */
     record TimersSet(String entityId, List<Long> times) implements EntityEvent {
         /** Copies the list. */

@@ -9,11 +9,11 @@ import org.uitto.entity.EntityEvent.Divided;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.entity.EntityEvent.TimersSet;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 
 /** Applies events to the entities of one group. A committed event that fails affects its own entity only. */
 final class EntityEventHandler<Command> implements EventHandler<Entities, EntityEvent> {
@@ -87,7 +87,7 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
         try {
             return applyToEntity(entities, slice, record, event, null);
         } catch (Throwable e) {
-            return failures.failed(entities, record, event, UserFailures.contain(e));
+            return failures.failed(entities, record, event, ApplicationExceptionPolicy.contain(e));
         }
     }
 
@@ -130,6 +130,6 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
 
     /** Returns the timer deadlines of an entity. */
     static long[] timesOf(@Nullable EntityRecord record) {
-        return record == null ? HostedTimers.NONE : record.times();
+        return record == null ? NestedBehaviorTimers.NONE : record.times();
     }
 }

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityEvent.Happened;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -20,8 +20,8 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
-import org.uitto.replicated.internal.behavior.HostedTimers;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 
 /**
  * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedEntityRecord}, which collects
@@ -30,7 +30,7 @@ import org.uitto.replicated.internal.behavior.HostingBehavior;
  * <p>Whether an entity has failed depends on the code of the node, so it is no part of the replicated state: replicas with different code agree again
  * as soon as they can all apply the events. Not thread-safe.
  */
-final class EntityFailures<Command> implements HostingBehavior.Failures {
+final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
     private static final Logger LOG = LoggerFactory.getLogger(EntityFailures.class);
 
     /** One faulty release can fail millions of entities. */
@@ -78,7 +78,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
             }
             return entity;
         } catch (Throwable thrown) {
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             Failure failure = new Failure(id, "", e.toString());
             if (record != null
                     && notActivated.size() < FailedEntities.MAX_NAMED) { // Otherwise the id may just be invalid.
@@ -152,7 +152,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
                         record,
                         event instanceof Happened happened ? new Happened(id, valueOf(happened.event())) : event);
             } catch (Throwable e) {
-                Failure failure = failure(event, UserFailures.contain(e), logs);
+                Failure failure = failure(event, ApplicationExceptionPolicy.contain(e), logs);
                 return next.with(
                         slice,
                         id,
@@ -165,7 +165,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
 
     private FailedEntityRecord lastGood(String id, @Nullable EntityRecord record) {
         return record == null
-                ? FailedEntityRecord.of(id, null, HostedTimers.NONE)
+                ? FailedEntityRecord.of(id, null, NestedBehaviorTimers.NONE)
                 : FailedEntityRecord.of(id, retained(record.form()), record.times());
     }
 

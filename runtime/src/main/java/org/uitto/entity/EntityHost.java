@@ -25,20 +25,20 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 
 /**
  * The replicated actor that hosts all entities of a type, or those of some of its slices. It dispatches each command and
  * event to the entity concerned, whose handlers see only its own state.
  */
 final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities>
-        implements HostingBehavior {
+        implements NestedBehaviorHost {
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
     private final List<Class<?>> hostedClasses;
-    private final StateGuard guard;
-    private final HostSetup setup;
+    private final MutableStateCopier guard;
+    private final EntityHostParameters setup;
     private final EntityEventHandler<Command> events;
     private final GroupCount groupCount;
     private final EntityInvoker<Command> invoker;
@@ -47,7 +47,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private LongSupplier clock = System::currentTimeMillis;
     private BooleanSupplier hasThirdVersion = () -> true;
 
-    /** See {@link SliceTable#prefetch}. */
+    /** See {@link SliceEntityRecords#prefetch}. */
     @SuppressWarnings("UnusedVariable")
     private int fetched;
 
@@ -61,12 +61,12 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
             Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
             List<Class<?>> hostedClasses,
             int maxActiveCount,
-            HostSetup setup) {
+            EntityHostParameters setup) {
         this.key = key;
         this.setup = setup;
         this.codec = KryoCodec.get(system);
         this.hostedClasses = hostedClasses;
-        this.guard = StateGuard.ofEntities(codec);
+        this.guard = MutableStateCopier.ofEntities(codec);
         LongSupplier now = () -> clock.getAsLong();
         ActiveEntityCache<Command> active = new ActiveEntityCache<>(key, behaviors, codec, guard, maxActiveCount);
         this.events = new EntityEventHandler<>(key, codec, active);
@@ -87,7 +87,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     @Override
-    public Optional<StateGuard> guard() {
+    public Optional<MutableStateCopier> guard() {
         return Optional.of(guard);
     }
 

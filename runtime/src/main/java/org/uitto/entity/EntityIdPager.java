@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 
 /** Assembles a page of entity ids by querying the groups of a type in order. */
@@ -57,7 +57,7 @@ final class EntityIdPager {
     }
 
     private CompletionStage<EntityPage> ask(int number, Optional<String> after, int limit) {
-        return Stages.of(
+        return CompletionStageConverter.of(
                 system,
                 Raft.get(system)
                         .read(

@@ -4,20 +4,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.HostedBehavior;
-import org.uitto.replicated.internal.behavior.HostedTimers;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 
 /** The behavior instance of an active entity, created on activation. Not thread-safe. */
 final class EntityInstance<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(EntityInstance.class);
 
     private final String id;
-    private final HostedBehavior<Command, Object, Object> behavior;
-    private final @Nullable HostedTimers<Command, Object> timers;
+    private final NestedBehaviorAdapter<Command, Object, Object> behavior;
+    private final @Nullable NestedBehaviorTimers<Command, Object> timers;
     private final @Nullable Deletable<Object> deletable;
     private final boolean handlesSignals;
 
@@ -25,9 +25,9 @@ final class EntityInstance<Command> {
     private long signaledTerm;
 
     @SuppressWarnings("unchecked") // It only receives its own events and states.
-    EntityInstance(String id, ReplicatedBehavior<Command, ?, ?> own, StateGuard guard) {
+    EntityInstance(String id, ReplicatedBehavior<Command, ?, ?> own, MutableStateCopier guard) {
         this.id = id;
-        this.behavior = new HostedBehavior<>((ReplicatedBehavior<Command, Object, Object>) own, guard);
+        this.behavior = new NestedBehaviorAdapter<>((ReplicatedBehavior<Command, Object, Object>) own, guard);
         this.timers = behavior.timers().orElse(null);
         this.handlesSignals = !behavior.signals().isEmpty();
         this.deletable = own instanceof Deletable ? (Deletable<Object>) own : null;
@@ -38,7 +38,7 @@ final class EntityInstance<Command> {
         return id.equals(entityId);
     }
 
-    HostedBehavior<Command, Object, Object> behavior() {
+    NestedBehaviorAdapter<Command, Object, Object> behavior() {
         return behavior;
     }
 
@@ -49,7 +49,7 @@ final class EntityInstance<Command> {
 
     /** Returns null if the behavior never has timers. */
     @Nullable
-    HostedTimers<Command, Object> timers() {
+    NestedBehaviorTimers<Command, Object> timers() {
         return timers;
     }
 
@@ -83,7 +83,8 @@ final class EntityInstance<Command> {
         try {
             behavior.signal(state, signal);
         } catch (Throwable e) {
-            LOG.error("The handler of signal {} failed for entity {}", signal, id, UserFailures.contain(e));
+            LOG.error(
+                    "The handler of signal {} failed for entity {}", signal, id, ApplicationExceptionPolicy.contain(e));
         }
     }
 }

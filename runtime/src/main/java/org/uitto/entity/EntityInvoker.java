@@ -12,9 +12,9 @@ import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityEvent.TimersSet;
 import org.uitto.replicated.Effect;
-import org.uitto.replicated.internal.behavior.HostedBehavior;
-import org.uitto.replicated.internal.behavior.HostedTimers;
-import org.uitto.replicated.internal.codec.TransitionCheck;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
+import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 
 /** Runs the command handler of one entity, and turns its events and timers into events of the group. */
 final class EntityInvoker<Command> {
@@ -23,7 +23,7 @@ final class EntityInvoker<Command> {
     private final EntityTypeKey<Command> key;
     private final EntityEventHandler<Command> events;
     private final GroupCount groupCount;
-    private final TransitionCheck roundTrips;
+    private final EventAndStateRoundTripCheck roundTrips;
     private final LongSupplier clock;
 
     /** The term in which this node leads; 0 if it is not the leader. */
@@ -41,7 +41,7 @@ final class EntityInvoker<Command> {
         this.events = events;
         this.groupCount = groupCount;
         this.clock = clock;
-        this.roundTrips = new TransitionCheck(system, true, clock);
+        this.roundTrips = new EventAndStateRoundTripCheck(system, true, clock);
     }
 
     void onLeadership(long newTerm) {
@@ -59,7 +59,7 @@ final class EntityInvoker<Command> {
     }
 
     /** The handling of one command by one entity. */
-    final class Invocation implements HostedBehavior.Host<Object, Object, EntityEvent> {
+    final class Invocation implements NestedBehaviorAdapter.Host<Object, Object, EntityEvent> {
         private final String id;
         private final ActiveEntity<Command> entity;
         private final EntityInstance<Command> instance;
@@ -103,8 +103,8 @@ final class EntityInvoker<Command> {
         public boolean isFinal(Object after) {
             boolean isDeleted = instance.isDeleted(after);
             if (isDeleted) { // An entity that is created again starts without timers.
-                timesBefore = HostedTimers.NONE;
-                times = HostedTimers.NONE;
+                timesBefore = NestedBehaviorTimers.NONE;
+                times = NestedBehaviorTimers.NONE;
             }
             return isDeleted;
         }
@@ -124,7 +124,7 @@ final class EntityInvoker<Command> {
 
         @Override
         public Optional<EntityEvent> additionalEvent(@Nullable Object after) {
-            HostedTimers<Command, Object> timers = instance.timers();
+            NestedBehaviorTimers<Command, Object> timers = instance.timers();
             boolean isUnchanged = !isChanged && times == timesBefore;
             if (timers == null || isUnchanged || after == null || instance.isDeleted(after)) {
                 return Optional.empty();

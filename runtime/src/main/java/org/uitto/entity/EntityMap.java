@@ -16,14 +16,14 @@ final class EntityMap<V> {
     private static final int ROW_LENGTH = EntityTypeKey.SLICES / ROWS;
 
     /** The map of a slice without entities. */
-    private final SliceMap<V> empty;
+    private final PersistentEntityIdMap<V> empty;
 
     /** The rows of slices. Unused rows and slices are null. */
-    private final @Nullable SliceMap<V>[][] rows;
+    private final @Nullable PersistentEntityIdMap<V>[][] rows;
 
     private final int size;
 
-    private EntityMap(SliceMap<V> empty, @Nullable SliceMap<V>[][] rows, int size) {
+    private EntityMap(PersistentEntityIdMap<V> empty, @Nullable PersistentEntityIdMap<V>[][] rows, int size) {
         this.empty = empty;
         this.rows = rows;
         this.size = size;
@@ -31,17 +31,17 @@ final class EntityMap<V> {
 
     /** Returns an empty map whose slices start as {@code slice}. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
-    static <V> EntityMap<V> empty(SliceMap<V> slice) {
-        return new EntityMap<V>(slice, new SliceMap[ROWS][], 0);
+    static <V> EntityMap<V> empty(PersistentEntityIdMap<V> slice) {
+        return new EntityMap<V>(slice, new PersistentEntityIdMap[ROWS][], 0);
     }
 
     int size() {
         return size;
     }
 
-    SliceMap<V> slice(int slice) {
-        SliceMap<V>[] row = rows[slice / ROW_LENGTH];
-        SliceMap<V> found = row == null ? null : row[slice % ROW_LENGTH];
+    PersistentEntityIdMap<V> slice(int slice) {
+        PersistentEntityIdMap<V>[] row = rows[slice / ROW_LENGTH];
+        PersistentEntityIdMap<V> found = row == null ? null : row[slice % ROW_LENGTH];
         return found == null ? empty : found;
     }
 
@@ -61,12 +61,12 @@ final class EntityMap<V> {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
-    private EntityMap<V> with(int slice, SliceMap<V> changed) {
+    private EntityMap<V> with(int slice, PersistentEntityIdMap<V> changed) {
         int number = slice / ROW_LENGTH;
-        SliceMap<V>[] row = rows[number];
-        SliceMap<V>[] newRow = row == null ? new SliceMap[ROW_LENGTH] : row.clone();
+        PersistentEntityIdMap<V>[] row = rows[number];
+        PersistentEntityIdMap<V>[] newRow = row == null ? new PersistentEntityIdMap[ROW_LENGTH] : row.clone();
         newRow[slice % ROW_LENGTH] = changed;
-        SliceMap<V>[][] newRows = rows.clone();
+        PersistentEntityIdMap<V>[][] newRows = rows.clone();
         newRows[number] = newRow;
         return new EntityMap<>(empty, newRows, size - slice(slice).size() + changed.size());
     }

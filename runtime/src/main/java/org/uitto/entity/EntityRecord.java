@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
-import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 
 /**
  * The state of one entity between two events, as an object or in serialized form. Passivation replaces the object by
@@ -25,7 +25,7 @@ class EntityRecord {
     }
 
     static EntityRecord of(Object form, long[] times) {
-        return times.length == 0 ? new EntityRecord(form) : new TimedEntityRecord(form, times);
+        return times.length == 0 ? new EntityRecord(form) : new EntityRecordWithTimers(form, times);
     }
 
     /** Returns a record with the same state, in the same form, and the given timer deadlines. */
@@ -33,9 +33,9 @@ class EntityRecord {
         return of(form, times);
     }
 
-    /** Returns the timer deadlines; see {@link HostedTimers}. */
+    /** Returns the timer deadlines; see {@link NestedBehaviorTimers}. */
     long[] times() {
-        return HostedTimers.NONE;
+        return NestedBehaviorTimers.NONE;
     }
 
     /** Returns the state, or its serialized form. */

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 
 /**
@@ -75,7 +75,7 @@ public final class EntityRef<Command> {
             Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return groups.ask(timeout, (count, remaining) -> {
             SliceRange range = SliceRange.of(typeKey.sliceOf(entityId), count);
-            return Stages.direct(Raft.get(system)
+            return CompletionStageConverter.direct(Raft.get(system)
                     .read(
                             range.groupOf(typeKey),
                             consistency instanceof Consistency.After after
@@ -92,7 +92,7 @@ public final class EntityRef<Command> {
      * @return whether the entity existed
      */
     public CompletionStage<Boolean> delete(Duration timeout) {
-        return Stages.of(
+        return CompletionStageConverter.of(
                 system,
                 AskPattern.ask(
                         host, replyTo -> new EntityCommand.Delete<>(entityId, replyTo), timeout, system.scheduler()));

@@ -25,7 +25,9 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityEvent.Deleted.class, 226);
         registrations.register(Entities.class, 227, new EntitiesSerializer(registrations.limits()));
         registrations.register(
-                TimedEntityRecord.class, TIMED_RECORD, new TimedEntityRecord.Serializer(registrations.limits()));
+                EntityRecordWithTimers.class,
+                TIMED_RECORD,
+                new EntityRecordWithTimers.Serializer(registrations.limits()));
         registrations.register(EntityEvent.TimersSet.class, 229);
         registrations.register(EntityCommand.Ring.class, 230);
         registrations.register(EntityEvent.Divided.class, 231);

@@ -12,12 +12,12 @@ import org.slf4j.LoggerFactory;
 import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityCommand.Ring;
 import org.uitto.entity.EntityEvent.TimersSet;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.behavior.HostedTimers;
-import org.uitto.replicated.internal.behavior.HostedTimers.Due;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers.Due;
 
 /** Fires the timers of entities on the leader, in the order of their deadlines. */
 final class EntityTimers<Command> {
@@ -39,7 +39,7 @@ final class EntityTimers<Command> {
      * The timers that fired in this term and are not committed, with their retry delays. If one of them fires again, its
      * command was rejected. It is then postponed without calling its entity, because it would block all later timers.
      */
-    private final Map<NextTimer, Long> inFlight = new HashMap<>();
+    private final Map<EntityTimerDeadline, Long> inFlight = new HashMap<>();
 
     private long leaderSinceMillis;
 
@@ -64,7 +64,7 @@ final class EntityTimers<Command> {
     /** Adds the earliest timers to {@code timers}. Later ones follow when these have fired. */
     Timers<EntityCommand<Command>> addNext(Timers<EntityCommand<Command>> timers, Entities entities) {
         Timers<EntityCommand<Command>> all = timers;
-        for (NextTimer timer : entities.nextTimers(MAX_IN_FLIGHT)) {
+        for (EntityTimerDeadline timer : entities.nextTimers(MAX_IN_FLIGHT)) {
             all = all.at(timer, Instant.ofEpochMilli(timer.atMillis()), new Ring<>(timer.entityId(), timer.atMillis()));
         }
         return all;
@@ -82,10 +82,10 @@ final class EntityTimers<Command> {
         String id = fired.entityId();
         EntityRecord record = entities.find(key.sliceOf(id), id);
         long now = clock.getAsLong();
-        if (!(record instanceof TimedEntityRecord)) {
+        if (!(record instanceof EntityRecordWithTimers)) {
             return effects.none();
         }
-        NextTimer timer = NextTimer.of(record.times(), id);
+        EntityTimerDeadline timer = EntityTimerDeadline.of(record.times(), id);
         if (timer.atMillis() != fired.atMillis()) {
             return effects.none(); // The timer was rescheduled in the meantime.
         } else if (timer.atMillis() > now) {
@@ -98,16 +98,17 @@ final class EntityTimers<Command> {
         return effect.thenRun(() -> inFlight.remove(timer));
     }
 
-    private Effect<EntityEvent, Entities> fire(Entities entities, EntityRecord record, NextTimer timer, long now) {
+    private Effect<EntityEvent, Entities> fire(
+            Entities entities, EntityRecord record, EntityTimerDeadline timer, long now) {
         String id = timer.entityId();
         long[] times = postponed(record, timer, now + RETRY_MILLIS);
         try {
             EntityInvoker<Command>.Invocation invocation = invoker.startForTimer(entities, id, record);
             Object state = invocation.entity().state();
-            HostedTimers<Command, Object> timers =
+            NestedBehaviorTimers<Command, Object> timers =
                     invocation.entity().instance().timers();
             if (timers == null) { // The timers were set by another version of the application.
-                return set(id, HostedTimers.NONE);
+                return set(id, NestedBehaviorTimers.NONE);
             }
             Optional<Due<Command>> due = timers.due(state, record.times(), timer.index(), now, leaderSinceMillis);
             if (due.isEmpty()) { // As above.
@@ -122,7 +123,7 @@ final class EntityTimers<Command> {
                     "A timer of an entity of {} failed and will be retried: {}",
                     key.name(),
                     id,
-                    UserFailures.contain(e));
+                    ApplicationExceptionPolicy.contain(e));
             return set(id, times);
         }
     }
@@ -130,14 +131,14 @@ final class EntityTimers<Command> {
     /** Brings forward the deadlines that were set by a clock that was ahead. */
     private Effect<EntityEvent, Entities> correctTimers(EntityRecord record, String id, long now) {
         ActiveEntity<Command> entity = active.activate(record, id);
-        HostedTimers<Command, Object> timers = entity.instance().timers();
+        NestedBehaviorTimers<Command, Object> timers = entity.instance().timers();
         long[] times =
                 timers == null ? record.times() : timers.after(entity.state(), record.times(), entity.state(), now);
         return Arrays.equals(times, record.times()) ? effects.none() : set(id, times);
     }
 
     /** Returns the deadlines of an entity with {@code timer} moved to {@code atMillis}. */
-    private static long[] postponed(EntityRecord record, NextTimer timer, long atMillis) {
+    private static long[] postponed(EntityRecord record, EntityTimerDeadline timer, long atMillis) {
         long[] times = record.times().clone();
         times[timer.index() + 1] = atMillis;
         return times;

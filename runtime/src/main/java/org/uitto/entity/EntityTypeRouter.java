@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.proxy.CommandRouter;
@@ -153,7 +153,7 @@ final class EntityTypeRouter {
     }
 
     private CompletionStage<Integer> readCount(Consistency consistency) {
-        return Stages.of(
+        return CompletionStageConverter.of(
                 system,
                 Raft.get(system)
                         .<EntityCommand<?>, Integer>read(
@@ -168,7 +168,7 @@ final class EntityTypeRouter {
         return readCount()
                 .thenCompose(groups -> groups > 0
                         ? CompletableFuture.completedFuture(groups)
-                        : Stages.of(
+                        : CompletionStageConverter.of(
                                 system,
                                 AskPattern.<Object, Integer>ask(
                                         firstGroup(),

@@ -17,11 +17,11 @@ final class GroupCount {
     /** The key and entity id of the timer that persists the count. No entity has this id. */
     static final String TIMER_ID = "";
 
-    private final HostSetup setup;
+    private final EntityHostParameters setup;
     private final EffectFactory<EntityEvent, Entities> effects;
     private boolean isReported;
 
-    GroupCount(HostSetup setup, EffectFactory<EntityEvent, Entities> effects) {
+    GroupCount(EntityHostParameters setup, EffectFactory<EntityEvent, Entities> effects) {
         this.setup = setup;
         this.effects = effects;
     }

@@ -34,7 +34,7 @@ final class HostedEntityType<Command> {
 
     /** @param isFirst whether the type is started for the first time in this actor system */
     void start(boolean isFirst) {
-        start(SliceRange.of(0, configuredCount), new HostSetup(null, configuredCount, this::startOthers));
+        start(SliceRange.of(0, configuredCount), new EntityHostParameters(null, configuredCount, this::startOthers));
         if (isFirst) {
             GroupCountStore.start(system, entity.typeKey(), known, count -> startOthers(new SliceRange(0, count)));
         }
@@ -56,7 +56,7 @@ final class HostedEntityType<Command> {
         });
     }
 
-    private void start(SliceRange range, HostSetup setup) {
+    private void start(SliceRange range, EntityHostParameters setup) {
         ReplicatedActor<EntityCommand<Command>> actor =
                 ReplicatedActor.of(range.groupOf(entity.typeKey()), () -> entity.host(system, setup));
         boolean isRoundRobin = range.groups() > 1 && !system.settings().config().getBoolean("uitto.leaders.spread");
@@ -94,7 +94,7 @@ final class HostedEntityType<Command> {
         }
         for (int number = 1; number < count; number++) {
             SliceRange range = new SliceRange(number, count);
-            start(range, new HostSetup(range, count, known -> {}));
+            start(range, new EntityHostParameters(range, count, known -> {}));
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the value type
  */
-final class IdTrie<V> implements SliceMap<V> {
+final class IdTrie<V> implements PersistentEntityIdMap<V> {
     static final int BITS = 4;
     static final int BRANCHES = 1 << BITS;
     static final int FIRST_SHIFT = Integer.SIZE - BITS;

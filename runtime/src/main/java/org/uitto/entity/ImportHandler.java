@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.EntityEvent.Imported;
-import org.uitto.failure.internal.UserFailures;
-import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /**
  * Handles an {@link Import}: applies the imported events with the entity's event handler, and persists the import
@@ -76,7 +76,7 @@ final class ImportHandler {
     static <Command> ImportAnswer apply(
             Import<Command> command,
             ActiveEntity<Command> entity,
-            HostedBehavior.Host<Object, Object, EntityEvent> whole,
+            NestedBehaviorAdapter.Host<Object, Object, EntityEvent> whole,
             List<EntityEvent> events,
             boolean allowsSnapshots) {
         List<EntityEvent> all = new ArrayList<>();
@@ -97,7 +97,7 @@ final class ImportHandler {
             return refused(command.after(), String.valueOf(e.getMessage()));
         }
         boolean exists = entity.record() != null || !all.isEmpty();
-        if (exists && (command.isLast() || entity.record() instanceof TimedEntityRecord)) {
+        if (exists && (command.isLast() || entity.record() instanceof EntityRecordWithTimers)) {
             whole.additionalEvent(state).ifPresent(all::add);
         }
         if (!command.events().isEmpty()) {
@@ -130,7 +130,7 @@ final class ImportHandler {
                 return next;
             }
         } catch (Throwable thrown) {
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             throw new RefusedException(failure(number, event) + "failed: " + e, e);
         }
         throw new RefusedException(failure(number, event) + "returned null.", null);

@@ -10,7 +10,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.replicated.internal.events.EventPages;
+import org.uitto.replicated.internal.events.EventPageSource;
 
 /**
  * Streams of committed events, in log order, without duplicates or gaps. A node reads from its own replica and a client
@@ -24,11 +24,11 @@ import org.uitto.replicated.internal.events.EventPages;
  */
 public final class Events {
     private final ActorSystem<?> system;
-    private final Function<String, EventPages> groups;
+    private final Function<String, EventPageSource> groups;
 
     /** Reads the events of each group from the pages that {@code groups} returns for its name. For the simulation only. */
     @InternalApi
-    public Events(ActorSystem<?> system, Function<String, EventPages> groups) {
+    public Events(ActorSystem<?> system, Function<String, EventPageSource> groups) {
         this.groups = groups;
         this.system = system;
     }

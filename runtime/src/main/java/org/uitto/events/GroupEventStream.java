@@ -11,20 +11,20 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.history.EventPage;
 import org.uitto.log.Lineage;
-import org.uitto.replicated.internal.events.EventPages;
+import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
 
 /** One materialization of a group's event stream. Requests the next page when the previous one has been consumed. */
 final class GroupEventStream {
     private final String name;
     private final EventOffset after;
-    private final EventPages pages;
+    private final EventPageSource pages;
     private final EventReader reader;
     private final OffsetChecker offsets;
     private final boolean isMerged;
 
     /** @param isMerged whether the offsets become parts of one for several groups, where Uitto 0.2 cannot read a history */
-    GroupEventStream(ActorSystem<?> system, EventPages pages, String name, EventOffset after, boolean isMerged) {
+    GroupEventStream(ActorSystem<?> system, EventPageSource pages, String name, EventOffset after, boolean isMerged) {
         this.name = name;
         this.after = after;
         this.pages = pages;

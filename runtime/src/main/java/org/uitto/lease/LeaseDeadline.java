@@ -1,7 +1,7 @@
 package org.uitto.lease;
 
 import java.util.Optional;
-import org.uitto.lease.LeaseKeeper.HeldLease;
+import org.uitto.lease.LeaseHolderActor.HeldLease;
 
 /** The local expiry time of a held lease. Written by its keeper and read by any thread. */
 final class LeaseDeadline {

@@ -43,7 +43,7 @@ public final class Leases implements Extension {
         return registry;
     }
 
-    ActorRef<LeaseKeeper.Input> startKeeper(Behavior<LeaseKeeper.Input> keeper) {
+    ActorRef<LeaseHolderActor.Input> startKeeper(Behavior<LeaseHolderActor.Input> keeper) {
         return system.systemActorOf(
                 keeper,
                 "uitto-lease-keeper-" + keeperCount.incrementAndGet(),

@@ -18,8 +18,8 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.jspecify.annotations.Nullable;
-import org.uitto.concurrent.internal.Stages;
-import org.uitto.lease.LeaseKeeper.KeeperSetup;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.lease.LeaseHolderActor.KeeperSetup;
 
 /**
  * A Pekko Coordination lease that is backed by a majority of the members of a Uitto cluster. Pekko creates it wherever
@@ -39,7 +39,7 @@ public final class ReplicatedLease extends Lease {
     private final ExtendedActorSystem system;
     private final Scheduler scheduler;
     private final KeeperSetup setup;
-    private @Nullable ActorRef<LeaseKeeper.Input> keeper;
+    private @Nullable ActorRef<LeaseHolderActor.Input> keeper;
 
     /** Called by Pekko. */
     public ReplicatedLease(LeaseSettings settings, ExtendedActorSystem system) {
@@ -80,8 +80,9 @@ public final class ReplicatedLease extends Lease {
     }
 
     /** Starts the keeper lazily, because Pekko creates two instances to check for the Scala API, and uses only one. */
-    private synchronized ActorRef<LeaseKeeper.Input> keeper() {
-        ActorRef<LeaseKeeper.Input> started = keeper == null ? leases.startKeeper(LeaseKeeper.create(setup)) : keeper;
+    private synchronized ActorRef<LeaseHolderActor.Input> keeper() {
+        ActorRef<LeaseHolderActor.Input> started =
+                keeper == null ? leases.startKeeper(LeaseHolderActor.create(setup)) : keeper;
         keeper = started;
         return started;
     }
@@ -99,14 +100,14 @@ public final class ReplicatedLease extends Lease {
     @Override
     public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        keeper().tell(new LeaseKeeper.Acquire(outcome, leaseLostCallback));
+        keeper().tell(new LeaseHolderActor.Acquire(outcome, leaseLostCallback));
         return outcome;
     }
 
     @Override
     public CompletionStage<Boolean> release() {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        keeper().tell(new LeaseKeeper.Release(outcome));
+        keeper().tell(new LeaseHolderActor.Release(outcome));
         return outcome;
     }
 
@@ -118,7 +119,7 @@ public final class ReplicatedLease extends Lease {
      */
     public CompletionStage<Optional<FencingToken>> fencingToken() {
         return deadline.held()
-                .map(held -> Stages.of(
+                .map(held -> CompletionStageConverter.of(
                                 system,
                                 AskPattern.<LeaseCommand, LeaseReply>ask(
                                         setup.registry(),

@@ -20,7 +20,7 @@ import scala.Option;
 /**
  * The mailbox of Pekko's TCP connection actors when they run on the event loop. It avoids two indirections:
  * <ul>
- * <li>The selector registration that each actor receives once is replaced by a {@link DirectRegistration}.
+ * <li>The selector registration that each actor receives once is replaced by a {@link SameThreadChannelRegistration}.
  * <li>A stream sends {@code ResumeReading} after every chunk. The actor would attempt a read, usually find no data, and
  *     then enable read interest. This mailbox enables read interest directly.
  * </ul>
@@ -48,7 +48,7 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
 
     private static final class Queue extends UnboundedMailbox.MessageQueue {
         private final transient Optional<EventLoop> loop;
-        private transient volatile @Nullable DirectRegistration registration;
+        private transient volatile @Nullable SameThreadChannelRegistration registration;
         private volatile ReadState readState = ReadState.UNREGISTERED;
 
         Queue(Optional<EventLoop> loop) {
@@ -59,7 +59,8 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
         public void enqueue(ActorRef receiver, Envelope envelope) {
             Object message = envelope.message();
             if (loop.isPresent() && message instanceof ChannelRegistration indirect) {
-                DirectRegistration direct = new DirectRegistration(indirect, loop.get(), receiver);
+                SameThreadChannelRegistration direct =
+                        new SameThreadChannelRegistration(indirect, loop.get(), receiver);
                 registration = direct;
                 super.enqueue(receiver, envelope.copy(direct, envelope.sender()));
             } else if (!message.equals(TcpMessage.resumeReading()) || !tryResumeDirectly()) {
@@ -70,7 +71,7 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
 
         /** Enables read interest directly if the connection is already reading, and returns whether it did. */
         private boolean tryResumeDirectly() {
-            DirectRegistration direct = registration;
+            SameThreadChannelRegistration direct = registration;
             return readState == ReadState.READING && direct != null && direct.tryEnableDirectly(SelectionKey.OP_READ);
         }
 

@@ -60,7 +60,7 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
     }
 
     private Consumer<Runnable> queueOf(String id) {
-        if (id.equals(SelectorSearch.DISPATCHER)) {
+        if (id.equals(TcpSelectorFinder.DISPATCHER)) {
             return loop::executePoll;
         }
         return hasPriority ? loop::executePriority : loop::execute;

@@ -9,7 +9,7 @@
  *
  * <p>It is enabled by configuration alone (config/cluster.conf): {@link org.uitto.loop.EventLoopExecutor} runs the
  * dispatchers that name it, {@code uitto.event-loop.selector} is the dispatcher for Pekko's selector, and
- * {@link org.uitto.loop.SelectorSearch} passes that selector to the loop. {@code uitto.event-loop.connections} is the
+ * {@link org.uitto.loop.TcpSelectorFinder} passes that selector to the loop. {@code uitto.event-loop.connections} is the
  * dispatcher for Pekko's connection actors, whose {@link org.uitto.loop.ConnectionMailbox} avoids waking the loop.
  */
 @NullMarked

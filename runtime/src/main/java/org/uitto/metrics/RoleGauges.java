@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.role.internal.ForeignNodes;
+import org.uitto.role.internal.GroupNameConflictTracker;
 
 /** Gauges that summarize a node's roles and health over all of its groups. Updated by one thread; readable by any. */
 final class RoleGauges {
@@ -99,7 +99,7 @@ final class RoleGauges {
         setContains(
                 conflicting,
                 group,
-                status.trouble().filter(ForeignNodes::isConflict).isPresent());
+                status.trouble().filter(GroupNameConflictTracker::isConflict).isPresent());
         setContains(
                 missingVoters,
                 group,

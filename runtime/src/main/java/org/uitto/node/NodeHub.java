@@ -127,7 +127,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     }
 
     /**
-     * A request for a node's clock, or the reply; see {@link ClockExchange}.
+     * A request for a node's clock, or the reply; see {@link ClockOffsetEstimator}.
      *
      * @param askedAtMillis the monotonic time of the requesting node, which the reply repeats
      * @param clocks the time of day of the replying node and of those that it has measured; empty in a request
@@ -198,7 +198,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private final QuiescenceTracker quiescence;
     private final AbsentMembers absent;
     private final MessageSplitter splitter;
-    private final ClockExchange clocks;
+    private final ClockOffsetEstimator clocks;
     private boolean isFlushQueued;
     private long lastTickNanos;
     private long activeNanos;
@@ -212,7 +212,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 : Optional.empty();
         this.quiescence =
                 new QuiescenceTracker(setup.silence().toNanos(), setup.random().nextLong());
-        this.clocks = new ClockExchange(setup.own(), ClusterClock.get(context.getSystem()), setup.link());
+        this.clocks = new ClockOffsetEstimator(setup.own(), ClusterClock.get(context.getSystem()), setup.link());
         this.absent = new AbsentMembers(setup.silence().toNanos());
         this.splitter = new MessageSplitter(context.getSystem().settings().config());
         this.lastTickNanos = setup.clock().getAsLong();
@@ -298,7 +298,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private Behavior<Message> onClocks(Runnable step) {
         step.run();
         if (!clocks.isIdle() && !timers.isTimerActive(ClockTick.INSTANCE)) {
-            timers.startSingleTimer(ClockTick.INSTANCE, ClockExchange.INTERVAL);
+            timers.startSingleTimer(ClockTick.INSTANCE, ClockOffsetEstimator.INTERVAL);
         }
         return this;
     }

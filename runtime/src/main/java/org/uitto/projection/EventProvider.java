@@ -8,7 +8,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.javadsl.Source;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventEnvelope;
@@ -48,7 +48,7 @@ public final class EventProvider {
         @Override
         public CompletionStage<Source<EventEnvelope<Event>, NotUsed>> source(
                 Supplier<CompletionStage<Optional<String>>> offset) {
-            return Stages.direct(offset.get())
+            return CompletionStageConverter.direct(offset.get())
                     .thenApply(stored ->
                             events.apply(stored.map(EventOffset::parse).orElse(EventOffset.NONE)));
         }

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.Patterns;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
@@ -59,7 +59,7 @@ public final class Recovery {
         @InternalApi
         default CompletionStage<Outcome> order(
                 String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
-            return Stages.direct(Patterns.askWithReplyTo(
+            return CompletionStageConverter.direct(Patterns.askWithReplyTo(
                             newBeginnings(contact), replyTo -> order.apply(Adapter.toTyped(replyTo)), timeout))
                     .thenApply(Outcome.class::cast);
         }

@@ -14,7 +14,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.role.internal.ForeignNodes;
+import org.uitto.role.internal.GroupNameConflictTracker;
 
 /** Determines from the replicas' status replies whether and how a group can be recovered. Has no side effects. */
 final class RecoveryAnalysis {
@@ -65,7 +65,7 @@ final class RecoveryAnalysis {
         this.conflicting = replies.stream()
                 .filter(reply -> reply.status()
                         .trouble()
-                        .filter(ForeignNodes::isConflict)
+                        .filter(GroupNameConflictTracker::isConflict)
                         .isPresent())
                 .findFirst();
     }

@@ -7,14 +7,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.uitto.replicated.HandlerCases.Case;
+import org.uitto.replicated.HandlerMatchCases.Case;
 
 /**
  * Builds a {@link CommandHandler} from cases, which are tried in the order in which they were added. The builder is
  * itself a handler, so {@code build()} is optional after {@code onAnyCommand}.
  */
 public final class CommandHandlerBuilder<Command, Event, State> implements CommandHandler<Command, Event, State> {
-    private final HandlerCases<State, Command, Effect<Event, State>> cases = new HandlerCases<>("command");
+    private final HandlerMatchCases<State, Command, Effect<Event, State>> cases = new HandlerMatchCases<>("command");
 
     CommandHandlerBuilder() {}
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /**
  * The result of a command handler: events to replicate, and side effects that run once these events and everything the
@@ -18,9 +18,9 @@ import org.uitto.replicated.internal.effect.Step;
  */
 public final class Effect<Event, State> {
     private final List<Event> events;
-    private final List<Step<State>> steps;
+    private final List<PostCommitSideEffect<State>> steps;
 
-    Effect(List<Event> events, List<Step<State>> steps) {
+    Effect(List<Event> events, List<PostCommitSideEffect<State>> steps) {
         this.events = events;
         this.steps = steps;
     }
@@ -29,7 +29,7 @@ public final class Effect<Event, State> {
         return events;
     }
 
-    List<Step<State>> steps() {
+    List<PostCommitSideEffect<State>> steps() {
         return steps;
     }
 
@@ -41,12 +41,12 @@ public final class Effect<Event, State> {
      */
     @SuppressWarnings("unchecked")
     public <S extends State> Effect<Event, State> thenRun(Consumer<S> callback) {
-        return then(new Step.Run<>((Consumer<State>) callback));
+        return then(new PostCommitSideEffect.Run<>((Consumer<State>) callback));
     }
 
     /** Runs {@code callback} after the commit. */
     public Effect<Event, State> thenRun(Runnable callback) {
-        return then(new Step.Run<>(state -> callback.run()));
+        return then(new PostCommitSideEffect.Run<>(state -> callback.run()));
     }
 
     /**
@@ -57,7 +57,7 @@ public final class Effect<Event, State> {
      *     result is stored in the log with the events; if the result cannot be serialized, the command is rejected
      */
     public <R> Effect<Event, State> thenReply(ActorRef<? super R> replyTo, Function<State, R> message) {
-        return then(new Step.Reply<>(replyTo.unsafeUpcast(), message::apply));
+        return then(new PostCommitSideEffect.Reply<>(replyTo.unsafeUpcast(), message::apply));
     }
 
     /** Documents that the command deliberately has no reply. Has no other effect. */
@@ -67,14 +67,14 @@ public final class Effect<Event, State> {
 
     /** Stops the replica on this node after the commit; see {@link EffectFactory#stop()}. */
     public Effect<Event, State> thenStop() {
-        return then(new Step.Stop<>());
+        return then(new PostCommitSideEffect.Stop<>());
     }
 
-    private Effect<Event, State> then(Step<State> step) {
+    private Effect<Event, State> then(PostCommitSideEffect<State> step) {
         if (steps.isEmpty()) {
             return new Effect<>(events, List.of(step));
         }
-        List<Step<State>> more = new ArrayList<>(steps);
+        List<PostCommitSideEffect<State>> more = new ArrayList<>(steps);
         more.add(step);
         return new Effect<>(events, more);
     }

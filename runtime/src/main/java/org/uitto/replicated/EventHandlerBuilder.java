@@ -7,14 +7,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.uitto.replicated.HandlerCases.Case;
+import org.uitto.replicated.HandlerMatchCases.Case;
 
 /**
  * Builds an {@link EventHandler} from cases, which are tried in the order in which they were added. The builder is
  * itself a handler, so {@code build()} is optional after {@code onAnyEvent}.
  */
 public final class EventHandlerBuilder<State, Event> implements EventHandler<State, Event> {
-    private final HandlerCases<State, Event, State> cases = new HandlerCases<>("event");
+    private final HandlerMatchCases<State, Event, State> cases = new HandlerMatchCases<>("event");
 
     EventHandlerBuilder() {}
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Timer;
 
 /**
@@ -18,7 +18,8 @@ public final class Inside {
     private Inside() {}
 
     /** Creates an effect from {@code events} and {@code steps}. */
-    public static <Event, State> Effect<Event, State> effect(List<Event> events, List<Step<State>> steps) {
+    public static <Event, State> Effect<Event, State> effect(
+            List<Event> events, List<PostCommitSideEffect<State>> steps) {
         return new Effect<>(events, steps);
     }
 
@@ -28,7 +29,7 @@ public final class Inside {
     }
 
     /** Returns the side effects of {@code effect}, in order. */
-    public static <State> List<Step<State>> steps(Effect<?, State> effect) {
+    public static <State> List<PostCommitSideEffect<State>> steps(Effect<?, State> effect) {
         return effect.steps();
     }
 

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /**
  * A synchronous test kit that runs a behavior's handlers one command at a time, without a Raft group. It also defines
@@ -105,8 +105,8 @@ public final class Rehearsal<Command, Event, State> {
             after = apply(after, event);
         }
         List<Reply> replies = new ArrayList<>();
-        for (Step<State> step : effect.steps()) {
-            if (step instanceof Step.Reply<State> reply) {
+        for (PostCommitSideEffect<State> step : effect.steps()) {
+            if (step instanceof PostCommitSideEffect.Reply<State> reply) {
                 replies.add(new Reply(
                         reply.replyTo(), checked("reply", reply.message().apply(after))));
             }

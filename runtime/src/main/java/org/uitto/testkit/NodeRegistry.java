@@ -13,8 +13,8 @@ import org.uitto.log.NodeId;
 final class NodeRegistry {
     private final World world;
     private final Map<NodeId, SimulatedNode> nodes = new HashMap<>();
-    private final Map<String, Incarnation> byActorName = new HashMap<>();
-    private final Deque<Incarnation> pendingCleanup = new ArrayDeque<>();
+    private final Map<String, SimulatedNodeIncarnation> byActorName = new HashMap<>();
+    private final Deque<SimulatedNodeIncarnation> pendingCleanup = new ArrayDeque<>();
 
     NodeRegistry(World world) {
         this.world = world;
@@ -24,29 +24,29 @@ final class NodeRegistry {
         return nodes.computeIfAbsent(id, missing -> new SimulatedNode(world, missing));
     }
 
-    void register(Incarnation incarnation) {
+    void register(SimulatedNodeIncarnation incarnation) {
         byActorName.put(incarnation.actorName(), incarnation);
     }
 
-    void scheduleCleanup(Incarnation dead) {
+    void scheduleCleanup(SimulatedNodeIncarnation dead) {
         pendingCleanup.add(dead);
     }
 
     /** Returns the next crashed incarnation whose actors must be stopped; null if there is none. */
     @Nullable
-    Incarnation nextToCleanUp() {
+    SimulatedNodeIncarnation nextToCleanUp() {
         return pendingCleanup.poll();
     }
 
     /** Returns the incarnation that owns the actor of {@code mailbox}; null if there is none. */
     @Nullable
-    Incarnation ownerOf(Mailbox mailbox) {
+    SimulatedNodeIncarnation ownerOf(Mailbox mailbox) {
         return byActorName.isEmpty() ? null : ownerOf(mailbox.actor().self().path());
     }
 
     /** Returns the incarnation that owns the actor at {@code path}; null if there is none. */
     @Nullable
-    Incarnation ownerOf(ActorPath path) {
+    SimulatedNodeIncarnation ownerOf(ActorPath path) {
         ActorPath top = path;
         ActorPath parent = top.parent();
         ActorPath grandparent = parent.parent();

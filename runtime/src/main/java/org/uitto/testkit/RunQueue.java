@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 /** The runnable tasks, each with the incarnation that owns it. Any task can be removed in constant time. */
 final class RunQueue {
     private @Nullable Runnable[] tasks = new @Nullable Runnable[64];
-    private @Nullable Incarnation[] owners = new @Nullable Incarnation[64];
+    private @Nullable SimulatedNodeIncarnation[] owners = new @Nullable SimulatedNodeIncarnation[64];
     private int size;
 
     int size() {
         return size;
     }
 
-    void add(Runnable task, @Nullable Incarnation owner) {
+    void add(Runnable task, @Nullable SimulatedNodeIncarnation owner) {
         if (size == tasks.length) {
             tasks = Arrays.copyOf(tasks, size * 2);
             owners = Arrays.copyOf(owners, size * 2);
@@ -32,7 +32,7 @@ final class RunQueue {
     }
 
     @Nullable
-    Incarnation owner(int index) {
+    SimulatedNodeIncarnation owner(int index) {
         return owners[index];
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.internal.support.DiskRequest;
 import org.uitto.testkit.internal.support.SimulatedCorruption;
-import org.uitto.testkit.internal.support.StoredEvents;
+import org.uitto.testkit.internal.support.SimulatedJournalEvents;
 
 /**
  * The disk of one node, with everything that its actors have persisted. Requests are served in order. A sync makes all
@@ -27,7 +27,7 @@ public final class SimulatedDisk {
     private final World world;
     private final NodeId node;
     private final SeededRandom random;
-    private final Map<String, StoredEvents> stored = new HashMap<>();
+    private final Map<String, SimulatedJournalEvents> stored = new HashMap<>();
     private final Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots = new HashMap<>();
     private final Set<String> corruptIds = new HashSet<>();
     private List<DiskRequest<?>> queued = new ArrayList<>();
@@ -153,7 +153,7 @@ public final class SimulatedDisk {
 
     /** Returns a copy of all durable data, for {@link #putBack}. */
     public DiskCopy copy() {
-        Map<String, StoredEvents> events = new HashMap<>();
+        Map<String, SimulatedJournalEvents> events = new HashMap<>();
         stored.forEach((id, kept) -> events.put(id, kept.copy()));
         Map<String, NavigableMap<Long, SelectedSnapshot>> parts = new HashMap<>();
         snapshots.forEach((id, kept) -> parts.put(id, new java.util.TreeMap<>(kept)));
@@ -170,16 +170,17 @@ public final class SimulatedDisk {
 
     /** The contents of a disk at one point in time. */
     public static final class DiskCopy {
-        private final Map<String, StoredEvents> events;
+        private final Map<String, SimulatedJournalEvents> events;
         private final Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots;
 
         private DiskCopy(
-                Map<String, StoredEvents> events, Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots) {
+                Map<String, SimulatedJournalEvents> events,
+                Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots) {
             this.events = events;
             this.snapshots = snapshots;
         }
 
-        private Map<String, StoredEvents> events() {
+        private Map<String, SimulatedJournalEvents> events() {
             return events;
         }
 
@@ -214,15 +215,15 @@ public final class SimulatedDisk {
     }
 
     /** Returns the durable events of {@code persistenceId}, or throws if they are corrupt. */
-    public StoredEvents readable(String persistenceId) {
+    public SimulatedJournalEvents readable(String persistenceId) {
         if (corruptIds.contains(persistenceId)) {
             throw new SimulatedCorruption(persistenceId);
         }
         return events(persistenceId);
     }
 
-    public StoredEvents events(String persistenceId) {
-        return stored.computeIfAbsent(persistenceId, missing -> new StoredEvents());
+    public SimulatedJournalEvents events(String persistenceId) {
+        return stored.computeIfAbsent(persistenceId, missing -> new SimulatedJournalEvents());
     }
 
     /** Queues a request. */

@@ -21,7 +21,7 @@ public final class SimulatedNode {
     private final NodeId id;
     private final NodeClock clock;
     private final List<Runnable> crashListeners = new ArrayList<>();
-    private @Nullable Incarnation incarnation;
+    private @Nullable SimulatedNodeIncarnation incarnation;
     private int incarnationCount;
     private boolean paused;
 
@@ -65,7 +65,7 @@ public final class SimulatedNode {
             throw new IllegalStateException("Node " + id + " is up already; kill it before it starts again");
         }
         incarnationCount++;
-        Incarnation started = new Incarnation(this, incarnationCount);
+        SimulatedNodeIncarnation started = new SimulatedNodeIncarnation(this, incarnationCount);
         incarnation = started;
         world.register(started);
         world.trace().add("start " + started.actorName());
@@ -77,7 +77,7 @@ public final class SimulatedNode {
      * Does nothing if the node is down.
      */
     public void kill() {
-        Incarnation killed = incarnation;
+        SimulatedNodeIncarnation killed = incarnation;
         if (killed == null) {
             return;
         }
@@ -113,7 +113,7 @@ public final class SimulatedNode {
         crashListeners.add(listener);
     }
 
-    Optional<Incarnation> current() {
+    Optional<SimulatedNodeIncarnation> current() {
         return Optional.ofNullable(incarnation);
     }
 

@@ -76,7 +76,7 @@ public final class SimulatedSystem {
     }
 
     /** Removes the actors of a crashed incarnation from this system. */
-    void removeActorsOf(Incarnation dead) {
+    void removeActorsOf(SimulatedNodeIncarnation dead) {
         if (Adapter.toClassic(system) instanceof ExtendedActorSystem classic) {
             ActorKiller.killChild(classic.guardian(), dead.actorName());
         }

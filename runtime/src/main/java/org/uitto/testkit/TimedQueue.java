@@ -19,11 +19,11 @@ final class TimedQueue {
         private final long atNanos;
         private final long sequence = nextSequence++;
         private final Runnable task;
-        private final @Nullable Incarnation owner;
+        private final @Nullable SimulatedNodeIncarnation owner;
         private boolean cancelled;
         private boolean taken;
 
-        private Entry(long atNanos, Runnable task, @Nullable Incarnation owner) {
+        private Entry(long atNanos, Runnable task, @Nullable SimulatedNodeIncarnation owner) {
             this.atNanos = atNanos;
             this.task = task;
             this.owner = owner;
@@ -38,7 +38,7 @@ final class TimedQueue {
         }
 
         @Nullable
-        Incarnation owner() {
+        SimulatedNodeIncarnation owner() {
             return owner;
         }
 
@@ -65,7 +65,7 @@ final class TimedQueue {
         }
     }
 
-    Entry add(long atNanos, Runnable task, @Nullable Incarnation owner) {
+    Entry add(long atNanos, Runnable task, @Nullable SimulatedNodeIncarnation owner) {
         Entry entry = new Entry(atNanos, task, owner);
         entries.add(entry);
         return entry;
@@ -90,7 +90,7 @@ final class TimedQueue {
     }
 
     /** Removes the entries of {@code owner}, and all cancelled ones. */
-    void removeAllOf(Incarnation owner) {
+    void removeAllOf(SimulatedNodeIncarnation owner) {
         entries.removeIf(entry -> entry.cancelled || entry.owner == owner);
         cancelledCount = 0;
     }

@@ -38,7 +38,7 @@ public final class World {
     private final SimulatedDisks disks;
     private final List<SimulatedSystem> systems = new ArrayList<>();
     private volatile @Nullable SimulationFailure failure;
-    private @Nullable Incarnation running;
+    private @Nullable SimulatedNodeIncarnation running;
     private int depth;
     private boolean areCallbacksDetached;
     private long nowNanos;
@@ -160,7 +160,7 @@ public final class World {
 
     /** Like {@link #runUntil}, for a task that blocks in the middle of its step. An actor must not call it. */
     boolean blockUntil(BooleanSupplier done, Duration limit) {
-        Incarnation blocked = running;
+        SimulatedNodeIncarnation blocked = running;
         int blockedDepth = depth;
         running = null;
         depth = 0;
@@ -202,7 +202,7 @@ public final class World {
     public void execute(Runnable task) {
         requireOwnThread();
         if (task instanceof Mailbox mailbox) {
-            Incarnation owner = registry.ownerOf(mailbox);
+            SimulatedNodeIncarnation owner = registry.ownerOf(mailbox);
             if (owner != null && owner.isPaused()) {
                 owner.hold(mailbox);
             } else {
@@ -219,7 +219,7 @@ public final class World {
      */
     Timed timer(long delayNanos, Runnable task) {
         requireOwnThread();
-        Incarnation owner = running;
+        SimulatedNodeIncarnation owner = running;
         long virtualNanos = owner == null ? delayNanos : owner.node().clock().toVirtual(delayNanos);
         return timed.add(nowNanos + Math.max(0, virtualNanos), task, owner);
     }
@@ -236,13 +236,13 @@ public final class World {
         }
     }
 
-    void register(Incarnation incarnation) {
+    void register(SimulatedNodeIncarnation incarnation) {
         requireOwnThread();
         registry.register(incarnation);
     }
 
     /** Removes the actors of a crashed incarnation, after the current step if there is one. */
-    void cleanUp(Incarnation dead) {
+    void cleanUp(SimulatedNodeIncarnation dead) {
         requireOwnThread();
         registry.scheduleCleanup(dead);
         if (depth == 0) {
@@ -251,7 +251,7 @@ public final class World {
     }
 
     /** Makes the deferred tasks runnable when the node resumes. */
-    void requeueHeld(Incarnation incarnation) {
+    void requeueHeld(SimulatedNodeIncarnation incarnation) {
         for (Runnable held : incarnation.release()) {
             runnable.add(held, incarnation);
         }
@@ -261,13 +261,13 @@ public final class World {
      * Returns whether the current step belongs to a crashed incarnation of {@code node}, and so must have no effect.
      */
     boolean isCrashed(NodeId node) {
-        Incarnation now = running;
+        SimulatedNodeIncarnation now = running;
         return now != null && now.isDead() && now.node().id().equals(node);
     }
 
     /** Returns whether the actor at {@code path} belongs to a crashed incarnation. */
     public boolean isCrashed(ActorPath path) {
-        Incarnation owner = registry.ownerOf(path);
+        SimulatedNodeIncarnation owner = registry.ownerOf(path);
         return owner != null && owner.isDead();
     }
 
@@ -275,7 +275,7 @@ public final class World {
         int count = runnable.size();
         int index = count == 1 ? 0 : order.below(count);
         Runnable task = runnable.task(index);
-        Incarnation owner = runnable.owner(index);
+        SimulatedNodeIncarnation owner = runnable.owner(index);
         runnable.remove(index);
         if (owner != null && owner.isPaused() && task instanceof Mailbox) {
             owner.hold(task);
@@ -292,7 +292,7 @@ public final class World {
     }
 
     private void fire(TimedQueue.Entry due) {
-        Incarnation owner = due.owner();
+        SimulatedNodeIncarnation owner = due.owner();
         if (owner != null && owner.isDead()) {
             return;
         }
@@ -304,8 +304,8 @@ public final class World {
         run(due.task(), owner);
     }
 
-    private void run(Runnable task, @Nullable Incarnation owner) {
-        Incarnation before = running;
+    private void run(Runnable task, @Nullable SimulatedNodeIncarnation owner) {
+        SimulatedNodeIncarnation before = running;
         running = owner;
         depth++;
         steps++;
@@ -325,7 +325,7 @@ public final class World {
 
     /** A crashed node's mailboxes must still run to stop their actors, so the deferred ones are made runnable too. */
     private void cleanUpCrashed() {
-        for (Incarnation dead = registry.nextToCleanUp(); dead != null; dead = registry.nextToCleanUp()) {
+        for (SimulatedNodeIncarnation dead = registry.nextToCleanUp(); dead != null; dead = registry.nextToCleanUp()) {
             for (Runnable held : dead.release()) {
                 if (held instanceof Mailbox) {
                     runnable.add(held, dead);

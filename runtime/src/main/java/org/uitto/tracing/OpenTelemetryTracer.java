@@ -46,6 +46,6 @@ final class OpenTelemetryTracer implements CommandTracer {
                 .setSpanKind(SpanKind.SERVER)
                 .setAttribute(SpanAttributes.GROUP, place.group().value())
                 .startSpan();
-        return span.isRecording() ? new HandlingSpan(span, place, tracer, times, committed) : Handling.NONE;
+        return span.isRecording() ? new CommandHandlingSpan(span, place, tracer, times, committed) : Handling.NONE;
     }
 }

@@ -39,21 +39,22 @@ public final class UittoTracing implements AutoCloseable {
             return new UittoTracing(operations.follow(new OpenTelemetryTracer(tracer, times, entry -> {})));
         }
         NodeId self = raft.node().get();
-        ActorRef<Object> nodes = TracedNodes.of(system);
+        ActorRef<Object> nodes = TracedEntryAnnouncer.of(system);
         Runnable removeTracer = operations.follow(new OpenTelemetryTracer(tracer, times, nodes::tell));
         Runnable unsubscribe = operations.tapProgress(times);
-        nodes.tell(new TracedNodes.Start(members(system, operations), times, new DiskWrites(tracer, self, times)));
+        nodes.tell(new TracedEntryAnnouncer.Start(
+                members(system, operations), times, new DiskWriteSpans(tracer, self, times)));
         return new UittoTracing(() -> {
             removeTracer.run();
             unsubscribe.run();
-            nodes.tell(TracedNodes.Stop.INSTANCE);
+            nodes.tell(TracedEntryAnnouncer.Stop.INSTANCE);
         });
     }
 
     private static List<ActorSelection> members(ActorSystem<?> system, Operations operations) {
         String named = system.settings().config().getString("uitto.system-name");
         return operations.contacts().stream()
-                .map(contact -> TracedNodes.at(contact, system, named.isEmpty() ? system.name() : named))
+                .map(contact -> TracedEntryAnnouncer.at(contact, system, named.isEmpty() ? system.name() : named))
                 .toList();
     }
 

@@ -57,7 +57,8 @@ class BackupFileTest {
         BackupLabel label = new BackupLabel(name.hashCode(), "test", Instant.ofEpochMilli(1000), before);
         try (BackupWriter writer = BackupWriter.create(file, label)) {
             writer.record(
-                    BackupFormat.GROUP, new GroupLabel(new GroupId("one"), new NodeId("a"), after, MEMBERS).toBytes());
+                    BackupFormat.GROUP,
+                    new GroupSectionHeader(new GroupId("one"), new NodeId("a"), after, MEMBERS).toBytes());
             if (isFull) {
                 writer.record(
                         BackupFormat.SNAPSHOT, BackupLayout.ofSnapshot(SnapshotInfo.of(STATE_AT, MEMBERS, STATE)));
@@ -164,7 +165,7 @@ class BackupFileTest {
                 BackupWriter.create(later, new BackupLabel(5, "test", Instant.ofEpochMilli(2000), before))) {
             writer.record(
                     BackupFormat.GROUP,
-                    new GroupLabel(new GroupId("one"), new NodeId("a"), LATER.last(), MEMBERS).toBytes());
+                    new GroupSectionHeader(new GroupId("one"), new NodeId("a"), LATER.last(), MEMBERS).toBytes());
             writer.record(BackupFormat.ENTRIES, BackupLayout.ofBatches(List.of(next)));
             writer.endGroup(next.last());
             writer.finish();

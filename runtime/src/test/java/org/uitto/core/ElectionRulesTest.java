@@ -45,7 +45,7 @@ import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Terms and votes (paper Figure 2, §5.2, §5.4.1); scenarios A. */
 class ElectionRulesTest {
@@ -268,7 +268,7 @@ class ElectionRulesTest {
     @ParameterizedTest
     @CsvSource({"1,0", "2,1", "3,1", "4,2", "5,2"})
     void leadsWithTheVotesOfAMajorityAndNotOneLess(int voters, int othersNeeded) {
-        LogWindow log = log(1, 1);
+        InMemoryLog log = log(1, 1);
         SoloNode node = candidate(2, FIVE.subList(0, voters), log);
         node.state = new Candidate(node.state.current(), 0, Set.of());
 

@@ -25,16 +25,16 @@ import org.uitto.core.RoleState.Follower;
 import org.uitto.core.Transition.Outbound;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Paper Figure 8: an entry of an earlier term on a majority is not safe. S1 is a, S5 is e. */
 class Figure8Test {
-    private static SoloNode node(NodeId self, long term, LogWindow log) {
+    private static SoloNode node(NodeId self, long term, InMemoryLog log) {
         return new SoloNode(
                 self, FIVE, log, new Follower(new TermAndVote(term, Optional.empty()), 0, Optional.empty()));
     }
 
-    private static boolean votesFor(NodeId candidate, long term, LogWindow candidateLog, SoloNode voter) {
+    private static boolean votesFor(NodeId candidate, long term, InMemoryLog candidateLog, SoloNode voter) {
         Transition answer = voter.on(new RequestVote(term, candidate, candidateLog.last(), false));
         return SoloNode.messagesTo(candidate, answer).contains(new RequestVoteReply(term, voter.self, true));
     }
@@ -63,7 +63,7 @@ class Figure8Test {
         s1.on(new AppendEntriesReply(4, C, new Matched(2)));
         assertEquals(0, s1.state.commitIndex());
 
-        LogWindow logOfS5 = log(1, 3);
+        InMemoryLog logOfS5 = log(1, 3);
         SoloNode s2 = node(B, 4, log(1, 2));
         SoloNode s3 = node(C, 4, log(1, 2));
         SoloNode s4 = node(D, 4, log(1));
@@ -90,7 +90,7 @@ class Figure8Test {
 
         assertEquals(3, s1.state.commitIndex());
         assertEquals(List.of(1L, 2L, 4L), termsOf(s3.log));
-        LogWindow logOfS5 = log(1, 3);
+        InMemoryLog logOfS5 = log(1, 3);
         s2.nowNanos += 1_000;
         s3.nowNanos += 1_000;
         assertEquals(false, votesFor(E, 5, logOfS5, s2));

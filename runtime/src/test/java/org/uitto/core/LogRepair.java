@@ -9,7 +9,7 @@ import org.uitto.core.RoleState.Follower;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.RoleState.ReadRounds;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Exchanges messages between a leader and one follower until their logs match. */
 final class LogRepair {
@@ -18,7 +18,7 @@ final class LogRepair {
     int refusals;
 
     /** A leader of {@code term}, which may or may not have entries of it yet, and a follower of an earlier term. */
-    LogRepair(long term, LogWindow leaderLog, LogWindow followerLog, ProtocolLimits limits) {
+    LogRepair(long term, InMemoryLog leaderLog, InMemoryLog followerLog, ProtocolLimits limits) {
         TermAndVote elected = new TermAndVote(term, Optional.of(SoloNode.A));
         Leader state = new Leader(
                 elected,

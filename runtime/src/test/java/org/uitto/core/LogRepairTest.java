@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Tests that a follower's log converges to the leader's, and how many round trips that takes (paper §5.3). */
 class LogRepairTest {
@@ -35,7 +35,7 @@ class LogRepairTest {
     @ParameterizedTest(name = "Figure 7 ({0})")
     @MethodSource("logsOfFigure7")
     void everyLogOfFigure7IsRepaired(String name, long[] terms, int refusals) {
-        LogWindow leading = log(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8);
+        InMemoryLog leading = log(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8);
         LogRepair repair = new LogRepair(8, leading, log(terms), SoloNode.LIMITS);
 
         repair.run();
@@ -61,7 +61,7 @@ class LogRepairTest {
     }
 
     /** Returns the terms in either log after the common prefix. */
-    private static Set<Long> conflictingTerms(LogWindow one, LogWindow other) {
+    private static Set<Long> conflictingTerms(InMemoryLog one, InMemoryLog other) {
         List<Long> ours = termsOf(one);
         List<Long> theirs = termsOf(other);
         int common = 0;
@@ -84,8 +84,8 @@ class LogRepairTest {
                 common.add(term);
             }
             long[] ours = randomTerms(random, common, common.size() + 1 + random.nextInt(40), terms, 0);
-            LogWindow leading = log(ours);
-            LogWindow following = log(randomTerms(random, common, common.size() + random.nextInt(60), terms, 1));
+            InMemoryLog leading = log(ours);
+            InMemoryLog following = log(randomTerms(random, common, common.size() + random.nextInt(60), terms, 1));
             int conflicting = conflictingTerms(leading, following).size();
             LogRepair repair =
                     new LogRepair(terms + 9, leading, following, random.nextBoolean() ? SMALL : SoloNode.LIMITS);
@@ -108,7 +108,7 @@ class LogRepairTest {
             ours[i] = 2L * i + 2;
             theirs[i] = 2L * i + 1;
         }
-        LogWindow leading = log(ours);
+        InMemoryLog leading = log(ours);
         LogRepair repair = new LogRepair(2_000, leading, log(theirs), SMALL);
 
         repair.run();

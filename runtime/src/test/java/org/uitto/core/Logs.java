@@ -11,16 +11,16 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.LogView;
-import org.uitto.log.internal.LogWindow;
 
 /** Logs as the paper draws them: the terms of their entries. An entry's body names its position. */
 final class Logs {
     private Logs() {}
 
     /** A log whose entry at index i has the i-th of {@code terms}, each entry in a batch of its own. */
-    static LogWindow log(long... terms) {
-        LogWindow log = new LogWindow();
+    static InMemoryLog log(long... terms) {
+        InMemoryLog log = new InMemoryLog();
         if (terms.length > 0) {
             log.apply(new EntriesAppended(LogPosition.ZERO, entries(1, terms)));
         }
@@ -28,7 +28,7 @@ final class Logs {
     }
 
     /** Like {@link #log}, but the first entry is a configuration: nodes a, b and c on their first storages. */
-    static LogWindow configured(long... terms) {
+    static InMemoryLog configured(long... terms) {
         Configuration configuration = Configuration.of(SoloNode.THREE);
         for (NodeId node : SoloNode.THREE) {
             configuration = configuration.with(node, FakeStorageView.storageOf(node));
@@ -37,7 +37,7 @@ final class Logs {
         for (int i = 1; i < terms.length; i++) {
             batches.add(batch(terms[i], i + 1, 1));
         }
-        LogWindow log = new LogWindow();
+        InMemoryLog log = new InMemoryLog();
         log.apply(new EntriesAppended(LogPosition.ZERO, batches));
         return log;
     }

@@ -44,7 +44,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.NodeIncarnation;
 
 /** A node that may have lost acknowledged data does not vote until it is safe to readmit it; scenario A15. */
@@ -52,7 +52,7 @@ class RejoinRulesTest {
     private static final StorageId NEW = new StorageId(77);
 
     /** Node a of three, after losing its disk. */
-    private static SoloNode rejoiningNode(long term, LogWindow log) {
+    private static SoloNode rejoiningNode(long term, InMemoryLog log) {
         SoloNode node = new SoloNode(
                 A, THREE, log, new Newcomer(new TermAndVote(term, Optional.empty()), 0, Optional.empty(), Set.of()));
         node.storages.save(StorageRecord.initial(NEW));

@@ -32,7 +32,7 @@ import org.uitto.log.Payloads;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Tests log compaction and snapshot installation (paper §7, Figure 13). */
 class SnapshotRulesTest {
@@ -45,7 +45,7 @@ class SnapshotRulesTest {
         return new InstallSnapshot(inTerm, B, snapshot.info());
     }
 
-    private static SoloNode following(LogWindow log, long term, long commitIndex) {
+    private static SoloNode following(InMemoryLog log, long term, long commitIndex) {
         SoloNode node = SoloNode.following(B, term, log);
         node.state = new Follower(node.state.current(), commitIndex, ((Follower) node.state).contact());
         return node;

@@ -26,7 +26,7 @@ import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Runs the Raft rules of one node in isolation, with its log, its role and a manual clock. */
 final class SoloNode {
@@ -40,17 +40,17 @@ final class SoloNode {
     static final ProtocolLimits LIMITS = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 1, 90);
 
     final NodeId self;
-    final LogWindow log;
+    final InMemoryLog log;
     final NodeView view;
     final FakeStorageView storages;
     RoleState state;
     long nowNanos = 1_000_000;
 
-    SoloNode(NodeId self, List<NodeId> voters, LogWindow log, RoleState state) {
+    SoloNode(NodeId self, List<NodeId> voters, InMemoryLog log, RoleState state) {
         this(self, voters, log, state, LIMITS);
     }
 
-    SoloNode(NodeId self, List<NodeId> voters, LogWindow log, RoleState state, ProtocolLimits limits) {
+    SoloNode(NodeId self, List<NodeId> voters, InMemoryLog log, RoleState state, ProtocolLimits limits) {
         this.self = self;
         this.log = log;
         this.storages = new FakeStorageView(self);
@@ -59,35 +59,35 @@ final class SoloNode {
     }
 
     /** Node a of three, as a follower without a leader or a vote. */
-    static SoloNode follower(long term, LogWindow log) {
+    static SoloNode follower(long term, InMemoryLog log) {
         return new SoloNode(A, THREE, log, new Follower(new TermAndVote(term, Optional.empty()), 0, Optional.empty()));
     }
 
     /** Node a of three, as a follower that has just received a message from {@code leader}. */
-    static SoloNode following(NodeId leader, long term, LogWindow log) {
+    static SoloNode following(NodeId leader, long term, InMemoryLog log) {
         SoloNode node = follower(term, log);
         node.state = new Follower(node.state.current(), 0, Optional.of(new LeaderContact(leader, node.nowNanos)));
         return node;
     }
 
     /** Node a of {@code voters}, as a pre-candidate. */
-    static SoloNode preCandidate(long term, List<NodeId> voters, LogWindow log) {
+    static SoloNode preCandidate(long term, List<NodeId> voters, InMemoryLog log) {
         return new SoloNode(
                 A, voters, log, new PreCandidate(new TermAndVote(term, Optional.empty()), 0, java.util.Set.of(A)));
     }
 
     /** Node a of {@code voters}, as a candidate whose own vote is durable. */
-    static SoloNode candidate(long term, List<NodeId> voters, LogWindow log) {
+    static SoloNode candidate(long term, List<NodeId> voters, InMemoryLog log) {
         return new SoloNode(
                 A, voters, log, new Candidate(new TermAndVote(term, Optional.of(A)), 0, java.util.Set.of(A)));
     }
 
     /** Node a of {@code voters}, elected in {@code term}; its no-op is appended to {@code log} and not yet durable. */
-    static SoloNode leader(long term, List<NodeId> voters, LogWindow log) {
+    static SoloNode leader(long term, List<NodeId> voters, InMemoryLog log) {
         return leader(term, voters, log, LIMITS);
     }
 
-    static SoloNode leader(long term, List<NodeId> voters, LogWindow log, ProtocolLimits limits) {
+    static SoloNode leader(long term, List<NodeId> voters, InMemoryLog log, ProtocolLimits limits) {
         SoloNode node = new SoloNode(
                 A, voters, log, new Candidate(new TermAndVote(term, Optional.of(A)), 0, java.util.Set.of()), limits);
         for (NodeId voter : voters) {

@@ -15,7 +15,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 
 /** An entity with seat reservations, each of which expires by its own timer. */
 final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event, Bookings.Held> {
@@ -68,7 +68,7 @@ final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event
     static Rehearsal<EntityCommand<Command>, EntityEvent, Entities> host(
             ActorSystem<?> system, Version version, LongSupplier clock) {
         var host = Entity.of(KEY, context -> new Bookings(version)).hostBehavior(system);
-        ((HostingBehavior) host).useClock(clock);
+        ((NestedBehaviorHost) host).useClock(clock);
         return Rehearsal.of(host);
     }
 

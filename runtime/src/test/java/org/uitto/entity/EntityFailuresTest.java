@@ -33,7 +33,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Rehearsal;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 
@@ -46,7 +46,7 @@ class EntityFailuresTest {
     /** The host of one replica, with its state. */
     private static final class Host {
         final Rehearsal<EntityCommand<Notebook.Command>, EntityEvent, Entities> handlers;
-        final HostingBehavior.Failures failures;
+        final NestedBehaviorHost.Failures failures;
         Entities state;
 
         Host(Supplier<Fault> fault, boolean isolates) {
@@ -58,7 +58,7 @@ class EntityFailuresTest {
                                     KIT.system().ignoreRef()))
                     .hostBehavior(KIT.system());
             handlers = Rehearsal.of(host);
-            failures = ((HostingBehavior) host).failures().orElseThrow();
+            failures = ((NestedBehaviorHost) host).failures().orElseThrow();
             state = handlers.emptyState();
             if (isolates) {
                 failures.isolate();

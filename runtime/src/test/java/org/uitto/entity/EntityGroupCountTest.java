@@ -33,7 +33,7 @@ class EntityGroupCountTest {
 
     /** Returns the first group of the type, led by a node that is configured for {@code groups} groups. */
     private static Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> first(int groups) {
-        return Rehearsal.of(Purse.entity().host(KIT.system(), new HostSetup(null, groups, part -> {})));
+        return Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(null, groups, part -> {})));
     }
 
     private static EntityCommand<Purse.Command> put(String owner) {
@@ -125,7 +125,7 @@ class EntityGroupCountTest {
         Entities divided = two.handle(undecided, getGroups(true)).state();
         Entities some = two.handle(divided, put(FIRST)).state();
         SliceRange second = new SliceRange(1, 2);
-        var other = Rehearsal.of(Purse.entity().host(KIT.system(), new HostSetup(second, 2, part -> {})));
+        var other = Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(second, 2, part -> {})));
         Entities others = other.handle(other.emptyState(), put(SECOND)).state();
 
         for (Entities entities : List.of(undecided, divided, some, other.emptyState(), others)) {

@@ -24,7 +24,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.SignalHandler;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /** Tests the entity host command by command, without Raft. */
 class EntityHostTest {
@@ -229,7 +229,7 @@ class EntityHostTest {
                         .build();
             }
         };
-        EntityInstance<Purse.Command> instance = new EntityInstance<>("anna", purse, StateGuard.exact(null));
+        EntityInstance<Purse.Command> instance = new EntityInstance<>("anna", purse, MutableStateCopier.exact(null));
         Runnable first = instance.initialSignals(purse.emptyState(), 3).orElseThrow();
         Runnable second = instance.initialSignals(purse.emptyState(), 3).orElseThrow();
         first.run();

@@ -120,9 +120,10 @@ class EntitySerializationTest {
     @Test
     void timersPrecedeTheStateOfTheirEntity() throws KryoSerializationException {
         Entities timed = two().with(
-                        1, "a", two().find(1, "a"), new TimedEntityRecord(new Purse.Coins("a", 1, false), new long[] {
-                            7, 5, 8, 3
-                        }));
+                        1,
+                        "a",
+                        two().find(1, "a"),
+                        new EntityRecordWithTimers(new Purse.Coins("a", 1, false), new long[] {7, 5, 8, 3}));
         byte[] bytes = codec.toBytes(timed);
         Entities read = (Entities) codec.fromBytes(227, bytes, 0, bytes.length);
 
@@ -130,7 +131,7 @@ class EntitySerializationTest {
                 "00800800028261e50102" + "07000000000000000500000000000000" + "08000000000000000300000000000000"
                         + "b8090382610200",
                 HexFormat.of().formatHex(bytes).substring(0, 98));
-        assertEquals(List.of(new NextTimer(3, 2, "a")), read.nextTimers(2));
+        assertEquals(List.of(new EntityTimerDeadline(3, 2, "a")), read.nextTimers(2));
         assertEquals(timed, read);
         assertNotEquals(two(), read);
         check.truncations(timed);

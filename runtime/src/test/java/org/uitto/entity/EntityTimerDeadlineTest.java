@@ -14,8 +14,8 @@ import org.uitto.entity.Bookings.Hold;
 import org.uitto.entity.Bookings.Version;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.replicated.Rehearsal;
-import org.uitto.replicated.internal.behavior.HostedBehavior;
-import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 
 /** Tests when the timers of one entity fire, without Raft, when the next leader may run another version of the code. */
 class EntityTimerDeadlineTest {
@@ -43,7 +43,7 @@ class EntityTimerDeadlineTest {
     /** Advances the clock to the next timer, fires it, and returns the outcome. */
     private Rehearsal.Outcome<EntityEvent, Entities> fireNext(
             Rehearsal<EntityCommand<Command>, EntityEvent, Entities> node, Entities state) {
-        NextTimer next = state.nextTimers(1).get(0);
+        EntityTimerDeadline next = state.nextTimers(1).get(0);
         now = Math.max(now, next.atMillis());
         return node.handle(state, new EntityCommand.Ring<>(next.entityId(), next.atMillis()));
     }
@@ -87,10 +87,12 @@ class EntityTimerDeadlineTest {
     }
 
     private static long retryDelayMillis(long lateMillis, long leadsMillis) {
-        var timers = new HostedBehavior<>(new Bookings(Version.FIRST)).timers().orElseThrow();
+        var timers = new NestedBehaviorAdapter<>(new Bookings(Version.FIRST))
+                .timers()
+                .orElseThrow();
         var held = new Bookings.Held(List.of("A"), List.of(NOON));
         long now = NOON + lateMillis;
-        return timers.due(held, timers.after(held, HostedTimers.NONE, held, 1), 0, now, now - leadsMillis)
+        return timers.due(held, timers.after(held, NestedBehaviorTimers.NONE, held, 1), 0, now, now - leadsMillis)
                         .orElseThrow()
                         .nextAtMillis()
                 - now;

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.history.EventPage;
 import org.uitto.log.Lineage;
-import org.uitto.replicated.internal.events.EventPages;
-import org.uitto.replicated.internal.protocol.PageOrigin;
+import org.uitto.replicated.internal.events.EventPageSource;
+import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 
 /** Tests a stream whose offset, 23, is beyond a log that ends at 4. */
 class GroupEventStreamTest {
@@ -41,7 +41,7 @@ class GroupEventStreamTest {
         assertInstanceOf(IllegalArgumentException.class, failure(new ShortLog(ORIGINAL, 1)));
     }
 
-    private static @Nullable Throwable failure(EventPages pages) {
+    private static @Nullable Throwable failure(EventPageSource pages) {
         var stream = new GroupEventStream(
                 KIT.system(), pages, "counter", new EventOffset(23, 0, ORIGINAL.currentId()), false);
         var done = stream.live().runWith(Sink.ignore(), KIT.system()).toCompletableFuture();
@@ -49,7 +49,7 @@ class GroupEventStreamTest {
                 .getCause();
     }
 
-    private static final class ShortLog implements EventPages {
+    private static final class ShortLog implements EventPageSource {
         private final Lineage lineage;
         private int pagesWithoutLineage;
 
@@ -70,8 +70,10 @@ class GroupEventStreamTest {
         }
 
         @Override
-        public synchronized PageOrigin origin() {
-            return pagesWithoutLineage >= 0 ? PageOrigin.UNKNOWN : new PageOrigin(lineage, true, true);
+        public synchronized EventPageSenderInfo origin() {
+            return pagesWithoutLineage >= 0
+                    ? EventPageSenderInfo.UNKNOWN
+                    : new EventPageSenderInfo(lineage, true, true);
         }
     }
 }

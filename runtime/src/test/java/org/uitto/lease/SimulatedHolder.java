@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.uitto.lease.LeaseKeeper.KeeperSetup;
+import org.uitto.lease.LeaseHolderActor.KeeperSetup;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** Exposes the lease components to the simulation, which supplies the clocks and runs the actors. */
@@ -27,21 +27,22 @@ public final class SimulatedHolder {
     public Behavior<Object> keeper(String owner, long session, Duration timeout, ActorRef<Object> registry) {
         LeaseTimeouts times = new LeaseTimeouts(
                 timeout.dividedBy(10), timeout, timeout.multipliedBy(9).dividedBy(10), timeout.dividedBy(4));
-        return LeaseKeeper.create(new KeeperSetup("lease", owner, session, times, registry.narrow(), clock, deadline))
+        return LeaseHolderActor.create(
+                        new KeeperSetup("lease", owner, session, times, registry.narrow(), clock, deadline))
                 .unsafeCast();
     }
 
     /** Acquires the lease through the holder's keeper. */
     public static CompletableFuture<Boolean> acquire(ActorRef<Object> keeper, Runnable onLoss) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        keeper.tell(new LeaseKeeper.Acquire(outcome, reason -> onLoss.run()));
+        keeper.tell(new LeaseHolderActor.Acquire(outcome, reason -> onLoss.run()));
         return outcome;
     }
 
     /** Releases the lease through the holder's keeper. */
     public static CompletableFuture<Boolean> release(ActorRef<Object> keeper) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        keeper.tell(new LeaseKeeper.Release(outcome));
+        keeper.tell(new LeaseHolderActor.Release(outcome));
         return outcome;
     }
 

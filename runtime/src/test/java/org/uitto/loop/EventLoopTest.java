@@ -231,7 +231,8 @@ class EventLoopTest {
     @Test
     void aLoopTaskChangesInterestOpsWithoutAWakeup() throws Exception {
         BlockingQueue<String> indirect = new LinkedBlockingQueue<>();
-        DirectRegistration registration = new DirectRegistration(new Recorder(indirect), loop, "the pipe");
+        SameThreadChannelRegistration registration =
+                new SameThreadChannelRegistration(new Recorder(indirect), loop, "the pipe");
         Pipe pipe = Pipe.open();
         pipe.source().configureBlocking(false);
         pipe.sink().write(ByteBuffer.wrap(new byte[] {1}));

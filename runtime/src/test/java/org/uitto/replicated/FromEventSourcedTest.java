@@ -10,7 +10,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Test;
-import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /** Tests common styles of {@code EventSourcedBehavior}, with only the imports and the superclass changed. */
 @SuppressWarnings("SameNameButDifferent") // Each behavior would normally be in its own file.
@@ -303,13 +303,16 @@ class FromEventSourcedTest {
                 .thenRun((Integer number) -> seen.add(number + 1))
                 .thenRun(number -> seen.add(number.longValue()))
                 .thenRun(seen::add);
-        List<Step<Number>> steps = effect.steps();
+        List<PostCommitSideEffect<Number>> steps = effect.steps();
 
-        steps.forEach(step -> ((Step.Run<Number>) step).callback().accept(1));
+        steps.forEach(
+                step -> ((PostCommitSideEffect.Run<Number>) step).callback().accept(1));
 
         assertEquals(List.of(2, 1L, 1), seen);
         assertThrows(
                 ClassCastException.class,
-                () -> ((Step.Run<Number>) steps.get(0)).callback().accept(1.0));
+                () -> ((PostCommitSideEffect.Run<Number>) steps.get(0))
+                        .callback()
+                        .accept(1.0));
     }
 }

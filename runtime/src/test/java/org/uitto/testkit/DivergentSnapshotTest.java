@@ -20,7 +20,7 @@ import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.StateCorruptor;
 
 /** A divergent state gets into a snapshot while a third node is down, so that no majority can replace it. Nothing is written afterwards. */
@@ -37,7 +37,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, new InterceptedBehavior<>(new RegisterStore(), states.on(node)));
+        cluster.start(node, new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
     }
 
     @BeforeEach
@@ -77,7 +77,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
     private void readFor(Duration time) {
         for (long millis = 0; millis < time.toMillis(); millis += 50) {
             world.runFor(Duration.ofMillis(50));
-            var read = new ReplicaInput.LocalCommands(List.of(new RegisterStore.Execute(GET, reader().narrow())));
+            var read = new ReplicaInput.LocalCommands(List.of(new ReplicatedRegisters.Execute(GET, reader().narrow())));
             cluster.tellReplica(divergent, new ReplicaInput.ReadBatch(reader().narrow(), 1, 1, 1, read, true));
         }
     }

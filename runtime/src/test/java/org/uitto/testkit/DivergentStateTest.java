@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.StateCorruptor;
 
 /** A replica whose state has diverged is detected within seconds, and gets the state of the majority. */
@@ -29,7 +29,7 @@ class DivergentStateTest extends ScriptedGroup {
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, new InterceptedBehavior<>(new RegisterStore(), states.on(node)));
+        cluster.start(node, new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
     }
 
     private boolean replicasAgree() {

@@ -12,8 +12,8 @@ import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.role.internal.ForeignNodes;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.role.internal.GroupNameConflictTracker;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /**
  * A cluster is rebuilt on n1, n2 and n3, and n4 and n5 return with the data of the earlier one. The Raft invariants of the new group are checked at
@@ -36,11 +36,15 @@ class ForeignGroupTest extends MovingGroup {
     }
 
     private void startLeftover(NodeId node) {
-        cluster.startWithForeignData(node, new RegisterStore(), halts::add);
+        cluster.startWithForeignData(node, new ReplicatedRegisters(), halts::add);
     }
 
     private boolean reportsConflict(NodeId node) {
-        return status(node).group().trouble().filter(ForeignNodes::isConflict).isPresent();
+        return status(node)
+                .group()
+                .trouble()
+                .filter(GroupNameConflictTracker::isConflict)
+                .isPresent();
     }
 
     private void assertNewGroupIsIntact() {

@@ -22,7 +22,7 @@ import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.LinearizabilityVerdict.Violation;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.run.SimulatedClient;
 import org.uitto.testkit.internal.run.Workload;
 
@@ -80,7 +80,7 @@ class LeaseReadTest {
                     }),
                     (ActorRef<ReplicaStatus> ref) -> inbox.add(ref));
             for (NodeId node : NODES) {
-                cluster.start(node, new RegisterStore());
+                cluster.start(node, new ReplicatedRegisters());
                 world.node(node).clock().drift(world.random("drift " + node).between(-20_000, 20_000));
             }
             startClient("writer", new Workload(List.of("k"), List.of(0, 1, 0, 0, 0), 20));
@@ -111,7 +111,7 @@ class LeaseReadTest {
                 world.network().partition(List.of(leader), others.subList(0, 1));
                 world.runFor(ELECTION_MIN.multipliedBy(2));
                 world.node(others.get(1)).kill();
-                cluster.start(others.get(1), new RegisterStore());
+                cluster.start(others.get(1), new ReplicatedRegisters());
             }
             world.network().partition(List.of(leader), others);
             if (!writes) {

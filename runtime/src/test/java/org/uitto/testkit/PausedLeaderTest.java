@@ -16,10 +16,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.internal.proxy.Read;
+import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** Tests reads from a leader that resumes after a pause, such as a long garbage collection. */
 class PausedLeaderTest extends ScriptedGroup {
@@ -38,8 +38,8 @@ class PausedLeaderTest extends ScriptedGroup {
     private CompletableFuture<String> read(Consistency consistency) {
         return AskPattern.<Object, String>ask(
                         Objects.requireNonNull(reader.get()),
-                        replyTo ->
-                                new Read(consistency, new RegisterStore.Execute(new RegisterModel.Get("key"), replyTo)),
+                        replyTo -> new ReadOnlyRequest(
+                                consistency, new ReplicatedRegisters.Execute(new RegisterModel.Get("key"), replyTo)),
                         Duration.ofSeconds(30),
                         system.system().scheduler())
                 .toCompletableFuture();

@@ -27,7 +27,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.ChangeReply.Refused;
 import org.uitto.role.internal.RaftSettings;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** Tests a rolling update of a group's nodes, followed by the upgrade of its protocol version. */
 class ProtocolUpgradeTest extends ScriptedGroup {
@@ -208,7 +208,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         cluster.update(back, EARLIER);
         List<String> haltReasons = new ArrayList<>();
 
-        cluster.startWithForeignData(back, new RegisterStore(), haltReasons::add);
+        cluster.startWithForeignData(back, new ReplicatedRegisters(), haltReasons::add);
         await("it to halt", () -> !haltReasons.isEmpty());
         assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));
         assertTrue(haltReasons.get(0).contains("this node supports only version 2"), haltReasons.get(0));
@@ -236,7 +236,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         cluster.update(away, EARLIER);
         List<String> haltReasons = new ArrayList<>();
 
-        cluster.startWithForeignData(away, new RegisterStore(), haltReasons::add);
+        cluster.startWithForeignData(away, new ReplicatedRegisters(), haltReasons::add);
 
         await("it to halt", () -> !haltReasons.isEmpty());
         assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** Tests nodes that start on the wrong data: an old copy of their disk, or the data of an abandoned group. */
 class RolledBackDiskTest extends ScriptedGroup {
@@ -74,7 +74,7 @@ class RolledBackDiskTest extends ScriptedGroup {
         world.node(victim).kill();
         world.disks().of(victim).putBack(Objects.requireNonNull(former.get(victim)));
         List<String> halts = new ArrayList<>();
-        cluster.startWithForeignData(victim, new RegisterStore(), halts::add);
+        cluster.startWithForeignData(victim, new ReplicatedRegisters(), halts::add);
         await("a report of " + victim, () -> status(victim).group().trouble().isPresent());
 
         String trouble = status(victim).group().trouble().orElseThrow();

@@ -30,7 +30,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /**
  * Base class for scripted scenarios on a simulated group with one client and, by default, three nodes. The invariants
@@ -113,7 +113,7 @@ abstract class ScriptedGroup {
     }
 
     void start(NodeId node) {
-        cluster.start(node, new RegisterStore());
+        cluster.start(node, new ReplicatedRegisters());
     }
 
     void await(String what, java.util.function.BooleanSupplier condition) {
@@ -170,7 +170,7 @@ abstract class ScriptedGroup {
     CompletionStage<String> executeAsync(RegisterModel.Input input) {
         return AskPattern.<Object, String>ask(
                 Objects.requireNonNull(proxy.get()),
-                replyTo -> new RegisterStore.Execute(input, replyTo),
+                replyTo -> new ReplicatedRegisters.Execute(input, replyTo),
                 Duration.ofSeconds(30),
                 system.system().scheduler());
     }

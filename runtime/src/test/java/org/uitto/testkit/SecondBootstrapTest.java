@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /**
  * A group has moved, and all of its first members start again with empty disks. A second bootstrap breaks the Raft invariants, which are checked at
@@ -64,7 +64,7 @@ class SecondBootstrapTest extends MovingGroup {
         wipe(ALL);
         kill(spares());
         cluster.abandonGroup();
-        cluster.startWithForeignData(N4, new RegisterStore(), halt -> fail(halt));
+        cluster.startWithForeignData(N4, new ReplicatedRegisters(), halt -> fail(halt));
         world.runFor(Duration.ofSeconds(1));
         ALL.forEach(this::start);
         assertNoLogOn(ALL);

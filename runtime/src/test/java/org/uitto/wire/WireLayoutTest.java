@@ -62,7 +62,7 @@ import org.uitto.node.NodeHub.QuiescentGroups;
 import org.uitto.node.NodeHub.QuiescentGroupsHeard;
 import org.uitto.node.NodeHub.StillQuiescent;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.role.internal.SenderInfo;
+import org.uitto.role.internal.SenderGroupAndVersion;
 
 /** Tests the wire format. Nodes of other versions read and write these bytes, so a changed encoding needs a new id. */
 class WireLayoutTest {
@@ -166,15 +166,16 @@ class WireLayoutTest {
         String rest = "6e313ab7" + "08" + "05" + "6eb1" + "02" + "03" + "01";
 
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.SILENT),
+                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderGroupAndVersion.SILENT),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "8700" + "0d0c0b0a" + rest);
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.declaring(Optional.of(identity))),
+                new PeerEnvelope(
+                        group, START, "n1:7", heartbeat, SenderGroupAndVersion.declaring(Optional.of(identity))),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "7700000000000000" + "03" + rest);
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.declaring(Optional.empty())),
+                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderGroupAndVersion.declaring(Optional.empty())),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "0000000000000000" + "03" + rest);
         Input asVersion01 = new Input(HexFormat.of().parseHex("5500000000000000" + "8700" + "0d0c0b0a"));
@@ -185,10 +186,11 @@ class WireLayoutTest {
     @ValueSource(longs = {1, 127, 128, 16_383, 16_384, 1L << 40})
     void anyIncarnationNumberRoundTrips(long incarnation) throws KryoSerializationException {
         NodeIncarnation start = new NodeIncarnation(new StorageId(0x55), incarnation, 1);
-        for (SenderInfo senderInfo : List.of(
-                SenderInfo.UNAWARE,
-                SenderInfo.SILENT,
-                SenderInfo.declaring(Optional.of(new GroupIdentity(-1))).withVersion(200))) {
+        for (SenderGroupAndVersion senderInfo : List.of(
+                SenderGroupAndVersion.UNAWARE,
+                SenderGroupAndVersion.SILENT,
+                SenderGroupAndVersion.declaring(Optional.of(new GroupIdentity(-1)))
+                        .withVersion(200))) {
             PeerEnvelope envelope =
                     new PeerEnvelope(new GroupId("g"), start, "n1:7", new HeartbeatReply(5, N1, 3, false), senderInfo);
             KryoCodec codec = KryoCodec.get(KIT.system());

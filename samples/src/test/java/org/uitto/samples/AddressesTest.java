@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Placement;
+import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.tools.server.LoopbackPorts;
 
@@ -65,7 +65,7 @@ class AddressesTest {
     @Test
     void membersWorkWithIpv6Addresses(@TempDir Path folder) throws IOException {
         assumeTrue(hasIpv6(), "loopback has no IPv6 address here");
-        Placement placement = new Placement() {
+        NodeHostPlacement placement = new NodeHostPlacement() {
             @Override
             public List<String> nodes() {
                 return LocalCluster.NODES;
@@ -106,7 +106,7 @@ class AddressesTest {
     void membersWorkBehindNat() throws IOException {
         Map<String, Integer> own = new TreeMap<>();
         LocalCluster.NODES.forEach(node -> own.put(node, LoopbackPorts.one()));
-        Placement placement = new Placement() {
+        NodeHostPlacement placement = new NodeHostPlacement() {
             @Override
             public List<String> nodes() {
                 return LocalCluster.NODES;

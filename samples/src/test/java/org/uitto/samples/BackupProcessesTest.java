@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.LargeStore;
@@ -118,7 +118,7 @@ class BackupProcessesTest {
     }
 
     /** Records the latency of the small background writes. */
-    private static final class Load implements ClosedLoop.Listener<LargeStore.Held> {
+    private static final class Load implements ClosedLoopLoadGenerator.Listener<LargeStore.Held> {
         final Recorder times = new Recorder(3);
 
         @Override
@@ -147,8 +147,8 @@ class BackupProcessesTest {
             fill(client);
             Load load = new Load();
             byte[] little = new byte[100];
-            ClosedLoop<LargeStore.Command, LargeStore.Held> loop =
-                    new ClosedLoop<>(client, () -> keep(client, 0, little), load);
+            ClosedLoopLoadGenerator<LargeStore.Command, LargeStore.Held> loop =
+                    new ClosedLoopLoadGenerator<>(client, () -> keep(client, 0, little), load);
             loop.start(16);
             TimeUnit.SECONDS.sleep(MIB < 64 ? 1 : 15);
             load.p99Millis(); // Discards the warm-up.

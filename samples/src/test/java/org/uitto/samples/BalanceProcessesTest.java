@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.entity.ClusterSharding;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.accounts.Account;
@@ -37,7 +37,7 @@ class BalanceProcessesTest {
     private static final long EACH = 1_000;
 
     /** Records latencies and failures. */
-    private static final class LatencyRecorder<T> implements ClosedLoop.Listener<T> {
+    private static final class LatencyRecorder<T> implements ClosedLoopLoadGenerator.Listener<T> {
         private final ConcurrentLinkedQueue<Long> nanos = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
@@ -118,7 +118,7 @@ class BalanceProcessesTest {
                 }
                 Teller teller = new Teller(client);
                 LatencyRecorder<Done> transfers = new LatencyRecorder<>();
-                ClosedLoop<Object, Done> moving = new ClosedLoop<>(
+                ClosedLoopLoadGenerator<Object, Done> moving = new ClosedLoopLoadGenerator<>(
                         client,
                         () -> teller.transfer(
                                 randomAccount(),
@@ -126,7 +126,7 @@ class BalanceProcessesTest {
                                 ThreadLocalRandom.current().nextInt(1, 400)),
                         transfers);
                 LatencyRecorder<State> reads = new LatencyRecorder<>();
-                ClosedLoop<Object, State> reading = new ClosedLoop<>(
+                ClosedLoopLoadGenerator<Object, State> reading = new ClosedLoopLoadGenerator<>(
                         client,
                         () -> sharding.entityRefFor(Account.KEY, randomAccount())
                                 .ask(Look::new, TIMEOUT),

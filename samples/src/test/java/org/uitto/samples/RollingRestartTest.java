@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Placement;
+import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.laboratory.cluster.SampleActor;
 
 /** A rolling restart that waits only for {@code /ready} never loses the quorum. */
@@ -28,7 +28,7 @@ class RollingRestartTest {
     private static final LocalCluster.Options OPTIONS = new LocalCluster.Options(
                     "uitto.raft.election-timeout { min = 5 s, max = " + LONGEST_ELECTION_TIMEOUT.toSeconds() + " s }",
                     List.of())
-            .at(new Placement() {
+            .at(new NodeHostPlacement() {
                 @Override
                 public List<String> nodes() {
                     return LocalCluster.NODES;

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
@@ -20,13 +20,13 @@ import org.uitto.tools.commandline.ActorSystems;
  * A client that continuously increments a cluster's counter and records the outcomes and the longest pause between
  * replies.
  */
-final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Value> {
+final class SteadyLoad implements AutoCloseable, ClosedLoopLoadGenerator.Listener<Counter.Value> {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final LocalCluster cluster;
     private final ActorSystem<Void> system;
     private final ActorRef<Counter.Command> counter;
-    private final ClosedLoop<Counter.Command, Counter.Value> loop;
+    private final ClosedLoopLoadGenerator<Counter.Command, Counter.Value> loop;
 
     // Guarded by this object's lock.
     private long acknowledged;
@@ -40,7 +40,8 @@ final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Val
         this.cluster = cluster;
         this.system = LongTimeoutClient.of(cluster);
         this.counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
-        this.loop = new ClosedLoop<>(system, counter, replyTo -> new Counter.Add(1, replyTo), TIMEOUT, this);
+        this.loop =
+                new ClosedLoopLoadGenerator<>(system, counter, replyTo -> new Counter.Add(1, replyTo), TIMEOUT, this);
         sum();
         lastReplyNanos = System.nanoTime();
         loop.start(inFlight);

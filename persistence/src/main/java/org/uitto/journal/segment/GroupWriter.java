@@ -82,7 +82,7 @@ final class GroupWriter {
 
     /** Returns whether the writer has stopped because another process has opened the journal. */
     boolean isTakenOver() {
-        return failure instanceof TakenOverException;
+        return failure instanceof JournalTakenOverException;
     }
 
     /** Stops the writer after a failure other than a write, which has left the staged records incomplete. */
@@ -205,7 +205,7 @@ final class GroupWriter {
             closeSealed();
             activeFile = file;
             active = new Segment(number, sizeBytes);
-        } catch (TakenOverException e) {
+        } catch (JournalTakenOverException e) {
             throw failStop(e, false);
         } catch (IOException e) {
             throw JournalLatchedException.temporary(directory.path(), e); // Nothing has changed.
@@ -299,24 +299,24 @@ final class GroupWriter {
 
     private JournalLatchedException failStop(Exception cause, boolean canReopen) {
         failure = cause;
-        isReopenable = canReopen && !(cause instanceof TakenOverException);
-        if (cause instanceof TakenOverException takenOver) {
+        isReopenable = canReopen && !(cause instanceof JournalTakenOverException);
+        if (cause instanceof JournalTakenOverException takenOver) {
             checkForOverwrites(takenOver);
         }
         return new JournalLatchedException(directory.path(), cause);
     }
 
     /** Creates the two-writers marker if either process may have overwritten the other's acknowledged records. */
-    private void checkForOverwrites(TakenOverException takenOver) {
+    private void checkForOverwrites(JournalTakenOverException takenOver) {
         try {
             boolean isOtherIntact = !group.hasWritten()
                     || (takenOver.checkpoint().isPresent()
-                            && ConcurrentWriters.isIntact(
+                            && WriterConflictMarker.isIntact(
                                     activeFile,
                                     active.number,
                                     takenOver.checkpoint().get()));
-            if (!isOtherIntact || !ConcurrentWriters.isIntact(activeFile, active.number, checkpoint())) {
-                ConcurrentWriters.createMarker(directory);
+            if (!isOtherIntact || !WriterConflictMarker.isIntact(activeFile, active.number, checkpoint())) {
+                WriterConflictMarker.createMarker(directory);
             }
         } catch (IOException e) {
             takenOver.addSuppressed(e);

@@ -24,11 +24,11 @@ final class JournalInitializer {
      *
      * @throws JournalDamagedException if the directory has events and lacks only the identity file
      */
-    Identity create() throws IOException {
+    JournalIdentityFile create() throws IOException {
         for (long number : FileNames.segmentNumbers(directory.list())) {
             checkEmpty(number);
         }
-        Identity identity = new Identity(settings.newJournalId(), settings.owner());
+        JournalIdentityFile identity = new JournalIdentityFile(settings.newJournalId(), settings.owner());
         String name = FileNames.segment(1);
         SyncCheckpoint synced;
         try (DataFile file = directory.create(name + FileNames.PREPARING, settings.segmentSizeBytes())) {

@@ -10,7 +10,7 @@ public final class JournalLatchedException extends JournalException {
     JournalLatchedException(String path, Throwable cause) {
         this(
                 cause,
-                cause instanceof TakenOverException
+                cause instanceof JournalTakenOverException
                         ? "The journal in " + path
                                 + " has stopped writing: another process has opened it too, and continues to use"
                                 + " it. Stop one of the two; each needs a folder of its own."

@@ -98,8 +98,8 @@ public final class JournalRepair implements Closeable {
         directory.lock();
         try {
             if (directory instanceof FileDirectory) {
-                RepairSwap.resume(folder);
-                RepairSwap.removeLeftovers(folder);
+                RepairedJournalInstaller.resume(folder);
+                RepairedJournalInstaller.removeLeftovers(folder);
             }
             return new JournalRepair(folder, directory, new SalvagedJournal(directory));
         } catch (IOException | RuntimeException e) {
@@ -137,7 +137,7 @@ public final class JournalRepair implements Closeable {
      */
     public Optional<Path> run(Set<String> discard, String stamp, UUID journalId) throws IOException {
         Plan plan = plan(discard);
-        RepairSwap swap = new RepairSwap(folder, stamp);
+        RepairedJournalInstaller swap = new RepairedJournalInstaller(folder, stamp);
         return switch (plan.kind()) {
             case NONE -> Optional.empty();
             case MEND -> rebuildIndexes(plan, swap, journalId);
@@ -153,7 +153,7 @@ public final class JournalRepair implements Closeable {
         };
     }
 
-    private Optional<Path> rebuildIndexes(Plan plan, RepairSwap swap, UUID journalId) throws IOException {
+    private Optional<Path> rebuildIndexes(Plan plan, RepairedJournalInstaller swap, UUID journalId) throws IOException {
         Set<String> corruptIndexes = new TreeSet<>();
         for (JournalFinding found : plan.findings()) {
             if (found.severity() == Severity.HARMLESS && found.file().endsWith(".index")) {
@@ -169,7 +169,7 @@ public final class JournalRepair implements Closeable {
     }
 
     private StoreSettings settings(UUID journalId) {
-        String owner = salvage.verifier.identity.map(Identity::owner).orElse("");
+        String owner = salvage.verifier.identity.map(JournalIdentityFile::owner).orElse("");
         int size = salvage.verifier.segmentSizeBytes;
         boolean isValid = size >= StoreSettings.LEAST_SEGMENT_BYTES && size <= StoreSettings.MOST_SEGMENT_BYTES;
         return new StoreSettings(owner, journalId, isValid ? size : 64 << 20, 0);

@@ -31,7 +31,7 @@ final class JournalVerifier {
     /** The first finding that makes it unknown whose events were lost, if any. */
     Optional<JournalFinding> unattributed = Optional.empty();
 
-    Optional<Identity> identity = Optional.empty();
+    Optional<JournalIdentityFile> identity = Optional.empty();
     Optional<SyncCheckpoint> checkpoint = Optional.empty();
     private UUID journalId = new UUID(0, 0);
     private List<Long> numbers = List.of();
@@ -70,8 +70,8 @@ final class JournalVerifier {
         if (identity.isEmpty() && findings.isEmpty()) {
             report(Severity.DAMAGE, FileNames.IDENTITY, 0, "it is missing, but there are segments of a journal");
         }
-        if (names.contains(ConcurrentWriters.FILE)) {
-            unattributed(ConcurrentWriters.FILE, 0, ConcurrentWriters.DESCRIPTION);
+        if (names.contains(WriterConflictMarker.FILE)) {
+            unattributed(WriterConflictMarker.FILE, 0, WriterConflictMarker.DESCRIPTION);
         }
         readCheckpoint();
         readHeaders();
@@ -97,7 +97,7 @@ final class JournalVerifier {
 
     private void readIdentity() throws IOException {
         try {
-            identity = Identity.read(directory);
+            identity = JournalIdentityFile.read(directory);
         } catch (JournalDamagedException e) {
             report(Severity.DAMAGE, FileNames.IDENTITY, 0, "it is not a valid identity file");
         }
@@ -125,7 +125,7 @@ final class JournalVerifier {
     }
 
     private void readHeaders() throws IOException {
-        journalId = identity.map(Identity::journalId).orElse(journalId);
+        journalId = identity.map(JournalIdentityFile::journalId).orElse(journalId);
         for (long number : numbers) {
             try (DataFile file = directory.open(FileNames.segment(number))) {
                 SegmentHeader.Parsed parsed = new SegmentHeader.Invalid();

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param spare the preallocated file for the segment after the active one, if any
  */
 record RecoveredJournal(
-        Identity identity,
+        JournalIdentityFile identity,
         ConcurrentHashMap<String, EventStream> streams,
         TreeMap<Long, Segment> segments,
         Segment active,

@@ -39,7 +39,7 @@ final class Recovery {
     RecoveredJournal run() throws IOException {
         List<String> names = directory.list();
         FileNames.failIfRepairInterrupted(directory, names);
-        ConcurrentWriters.failIfMarked(directory, names);
+        WriterConflictMarker.failIfMarked(directory, names);
         for (String name : names) {
             if (name.endsWith(FileNames.PREPARING)) {
                 directory.delete(name);
@@ -49,8 +49,8 @@ final class Recovery {
                 FileNames.withNonAsciiDigits(names).entrySet()) {
             directory.rename(name.getKey(), name.getValue());
         }
-        Optional<Identity> found = Identity.read(directory);
-        Identity identity = found.isPresent()
+        Optional<JournalIdentityFile> found = JournalIdentityFile.read(directory);
+        JournalIdentityFile identity = found.isPresent()
                 ? found.get().claimedBy(directory, settings.owner())
                 : new JournalInitializer(directory, settings).create();
         DataFile checkpointData = openCheckpoint();
@@ -195,7 +195,7 @@ final class Recovery {
     }
 
     /** Opens a segment and verifies that it belongs to this journal. */
-    private DataFile openSegment(long number, Identity identity) throws IOException {
+    private DataFile openSegment(long number, JournalIdentityFile identity) throws IOException {
         DataFile file;
         try {
             file = directory.open(FileNames.segment(number));
@@ -222,7 +222,8 @@ final class Recovery {
         return file;
     }
 
-    private void loadSealed(ActiveSegmentScan scan, SegmentHeader.Valid newest, Identity identity) throws IOException {
+    private void loadSealed(ActiveSegmentScan scan, SegmentHeader.Valid newest, JournalIdentityFile identity)
+            throws IOException {
         Segment before = null;
         for (Segment sealed : scan.roster()) {
             try (DataFile file = openSegment(sealed.number, identity)) {
@@ -261,7 +262,8 @@ final class Recovery {
         }
     }
 
-    private void load(DataFile file, Segment sealed, SegmentHeader.Valid begun, Identity identity) throws IOException {
+    private void load(DataFile file, Segment sealed, SegmentHeader.Valid begun, JournalIdentityFile identity)
+            throws IOException {
         if (SegmentIndex.readSummary(
                 directory, identity.journalId(), sealed, name -> streams.computeIfAbsent(name, EventStream::new))) {
             sealed.slices.forEach(slice -> slice.stream.adopt(slice));

@@ -82,8 +82,8 @@ public final class SegmentStore implements Closeable {
         try {
             List<String> names = directory.list();
             FileNames.failIfRepairInterrupted(directory, names);
-            ConcurrentWriters.failIfMarked(directory, names);
-            Identity.read(directory);
+            WriterConflictMarker.failIfMarked(directory, names);
+            JournalIdentityFile.read(directory);
         } catch (IOException | RuntimeException e) {
             directory.close();
             throw e;

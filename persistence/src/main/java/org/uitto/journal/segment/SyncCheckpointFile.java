@@ -36,7 +36,7 @@ final class SyncCheckpointFile {
     void checkNotTakenOver() throws IOException {
         file.read(found.clear(), 0);
         if (!found.flip().equals(own)) {
-            throw new TakenOverException(SyncCheckpoint.read(found));
+            throw new JournalTakenOverException(SyncCheckpoint.read(found));
         }
     }
 

@@ -10,7 +10,7 @@ public final class HashCodes {
     private HashCodes() {}
 
     /** Returns whether the container is not a hash table, or all its keys have the same hash code in every JVM. */
-    public static boolean areStable(ContainerView contents) {
+    public static boolean areStable(CollectionContents contents) {
         if (contents.isHashed()) {
             for (Object item : contents.items()) {
                 if (!isStable(contents.keyOf(item))) {
@@ -32,7 +32,7 @@ public final class HashCodes {
         } else if (depth == 0 || value instanceof Enum || hasIdentityHash(value.getClass())) {
             return false;
         }
-        ContainerView contents = ContainerView.of(value);
+        CollectionContents contents = CollectionContents.of(value);
         if (contents != null) {
             for (Object item : contents.items()) {
                 if (!isStable(item, depth - 1)) {

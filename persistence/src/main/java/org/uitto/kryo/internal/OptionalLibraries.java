@@ -1,16 +1,16 @@
 package org.uitto.kryo.internal;
 
-import static org.uitto.kryo.internal.LibraryType.Form.BAG;
-import static org.uitto.kryo.internal.LibraryType.Form.HASH_MAP;
-import static org.uitto.kryo.internal.LibraryType.Form.HASH_SET;
-import static org.uitto.kryo.internal.LibraryType.Form.LINKED_MAP;
-import static org.uitto.kryo.internal.LibraryType.Form.LINKED_SET;
-import static org.uitto.kryo.internal.LibraryType.Form.SEQUENCE;
-import static org.uitto.kryo.internal.LibraryType.Form.SORTED_MAP;
 import static org.uitto.kryo.internal.Reflection.call;
 import static org.uitto.kryo.internal.Reflection.get;
 import static org.uitto.kryo.internal.Reflection.load;
 import static org.uitto.kryo.internal.Reflection.method;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.BAG;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.HASH_MAP;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.HASH_SET;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.LINKED_MAP;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.LINKED_SET;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.SEQUENCE;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.SORTED_MAP;
 
 import java.lang.reflect.Method;
 import java.util.AbstractMap.SimpleImmutableEntry;
@@ -26,8 +26,8 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.LibraryType.Form;
-import org.uitto.kryo.internal.LibraryType.Parts;
+import org.uitto.kryo.internal.ThirdPartyCollectionType.Form;
+import org.uitto.kryo.internal.ThirdPartyCollectionType.Parts;
 
 /** The collections of Guava (tags 50 to 79), Vavr (80 to 99) and PCollections (100 to 119), accessed by reflection. */
 final class OptionalLibraries {
@@ -40,7 +40,7 @@ final class OptionalLibraries {
 
     private OptionalLibraries() {}
 
-    static List<LibraryType> guava() {
+    static List<ThirdPartyCollectionType> guava() {
         return List.of(
                 jdkBased(
                         50,
@@ -77,7 +77,7 @@ final class OptionalLibraries {
                 multimap(62, "LinkedListMultimap", SEQUENCE, "create"),
                 multimap(63, "LinkedHashMultimap", SEQUENCE, "create"),
                 multimap(64, "HashMultimap", HASH_SET, "create"),
-                new LibraryType(
+                new ThirdPartyCollectionType(
                         65,
                         GUAVA + "ArrayListMultimap",
                         BAG,
@@ -88,7 +88,7 @@ final class OptionalLibraries {
                     Object builder = filled(parts, "ImmutableTable", "builder", "ImmutableTable$Builder");
                     return get(builder, GUAVA + "ImmutableTable$Builder", "build");
                 }),
-                new LibraryType(
+                new ThirdPartyCollectionType(
                         68,
                         GUAVA_OPTIONAL,
                         SEQUENCE,
@@ -101,10 +101,10 @@ final class OptionalLibraries {
                         parts -> get(naturalOrdering(parts), GUAVA + "Ordering", "reverse")));
     }
 
-    static List<LibraryType> vavr() {
+    static List<ThirdPartyCollectionType> vavr() {
         Function<Object, Iterable<?>> elements = value -> (Iterable<?>) value;
         return List.of(
-                new LibraryType(
+                new ThirdPartyCollectionType(
                         80,
                         VAVR + "List\\$(Cons|Nil)",
                         SEQUENCE,
@@ -120,8 +120,9 @@ final class OptionalLibraries {
                 vavr(88, "HashMap", HASH_MAP),
                 vavr(89, "LinkedHashMap", LINKED_MAP),
                 vavrSorted(90, "TreeMap", SORTED_MAP),
-                new LibraryType(91, OPTION + "\\$(Some|None)", SEQUENCE, elements, optional(OPTION, "none", "some")),
-                new LibraryType(
+                new ThirdPartyCollectionType(
+                        91, OPTION + "\\$(Some|None)", SEQUENCE, elements, optional(OPTION, "none", "some")),
+                new ThirdPartyCollectionType(
                         92,
                         EITHER + "\\$(Left|Right)",
                         SEQUENCE,
@@ -133,7 +134,7 @@ final class OptionalLibraries {
                                         Object.class),
                                 null,
                                 parts.items().get(1))),
-                new LibraryType(
+                new ThirdPartyCollectionType(
                         93,
                         "io.vavr.Tuple[1-8]",
                         SEQUENCE,
@@ -146,7 +147,7 @@ final class OptionalLibraries {
                         parts -> get(create(parts, VAVR + "TreeSet", "empty"), VAVR + "Ordered", "comparator")));
     }
 
-    static List<LibraryType> pcollections() {
+    static List<ThirdPartyCollectionType> pcollections() {
         return List.of(
                 persistent(100, "TreePVector", SEQUENCE, "TreePVector"),
                 jdkBased(101, PCOLLECTIONS + "ConsPStack", SEQUENCE, parts -> {
@@ -178,8 +179,9 @@ final class OptionalLibraries {
     }
 
     /** A type that implements {@code Collection} or {@code Map}. */
-    private static LibraryType jdkBased(int tag, String names, Form form, LibraryType.Factory factory) {
-        return new LibraryType(
+    private static ThirdPartyCollectionType jdkBased(
+            int tag, String names, Form form, ThirdPartyCollectionType.Factory factory) {
+        return new ThirdPartyCollectionType(
                 tag,
                 names,
                 form,
@@ -187,19 +189,20 @@ final class OptionalLibraries {
                 factory);
     }
 
-    private static LibraryType jdkSorted(int tag, String names, Form form, LibraryType.Factory factory) {
-        return jdkBased(tag, names, form, factory).sortedBy(ContainerView::comparatorOf);
+    private static ThirdPartyCollectionType jdkSorted(
+            int tag, String names, Form form, ThirdPartyCollectionType.Factory factory) {
+        return jdkBased(tag, names, form, factory).sortedBy(CollectionContents::comparatorOf);
     }
 
-    private static LibraryType constant(int tag, String names, LibraryType.Factory factory) {
-        return new LibraryType(tag, names, SEQUENCE, value -> List.of(), factory);
+    private static ThirdPartyCollectionType constant(int tag, String names, ThirdPartyCollectionType.Factory factory) {
+        return new ThirdPartyCollectionType(tag, names, SEQUENCE, value -> List.of(), factory);
     }
 
-    private static LibraryType.Factory from(String owner, String name, Class<?> parameter) {
+    private static ThirdPartyCollectionType.Factory from(String owner, String name, Class<?> parameter) {
         return parts -> call(method(load(parts.loader(), owner), name, parameter), null, argument(parts, parameter));
     }
 
-    private static LibraryType.Factory sortedFrom(String owner, String name, Class<?> parameter) {
+    private static ThirdPartyCollectionType.Factory sortedFrom(String owner, String name, Class<?> parameter) {
         return parts -> call(
                 method(load(parts.loader(), owner), name, Comparator.class, parameter),
                 null,
@@ -207,7 +210,7 @@ final class OptionalLibraries {
                 argument(parts, parameter));
     }
 
-    private static LibraryType.Factory optional(String owner, String empty, String present) {
+    private static ThirdPartyCollectionType.Factory optional(String owner, String empty, String present) {
         return parts -> parts.items().isEmpty()
                 ? create(parts, owner, empty)
                 : call(
@@ -242,7 +245,7 @@ final class OptionalLibraries {
                 .iterator();
     }
 
-    private static LibraryType guavaCopy(int tag, String name, Form form, String factory) {
+    private static ThirdPartyCollectionType guavaCopy(int tag, String name, Form form, String factory) {
         return jdkBased(
                 tag, GUAVA + name, form, from(GUAVA + name, factory, form.isMap() ? Map.class : Iterable.class));
     }
@@ -252,8 +255,8 @@ final class OptionalLibraries {
     }
 
     /** Each item is a list of a key and one of its values. */
-    private static LibraryType multimap(int tag, String name, Form form, String factory) {
-        return new LibraryType(
+    private static ThirdPartyCollectionType multimap(int tag, String name, Form form, String factory) {
+        return new ThirdPartyCollectionType(
                 tag, GUAVA + name, form, multimap -> pairsOf(get(multimap, GUAVA + "Multimap", "entries")), parts -> {
                     Method copy = method(
                             load(parts.loader(), GUAVA + name), factory, load(parts.loader(), GUAVA + "Multimap"));
@@ -283,9 +286,9 @@ final class OptionalLibraries {
     }
 
     /** Each item is a list of a row key, a column key and a value. */
-    private static LibraryType table(int tag, String name, LibraryType.Factory factory) {
+    private static ThirdPartyCollectionType table(int tag, String name, ThirdPartyCollectionType.Factory factory) {
         String cells = GUAVA + "Table$Cell";
-        return new LibraryType(
+        return new ThirdPartyCollectionType(
                 tag,
                 GUAVA + name,
                 SEQUENCE,
@@ -311,8 +314,8 @@ final class OptionalLibraries {
         return target;
     }
 
-    private static LibraryType vavr(int tag, String name, Form form) {
-        return new LibraryType(
+    private static ThirdPartyCollectionType vavr(int tag, String name, Form form) {
+        return new ThirdPartyCollectionType(
                 tag,
                 VAVR + name,
                 form,
@@ -320,8 +323,8 @@ final class OptionalLibraries {
                 from(VAVR + name, "ofAll", form.isMap() ? Map.class : Iterable.class));
     }
 
-    private static LibraryType vavrSorted(int tag, String name, Form form) {
-        return new LibraryType(
+    private static ThirdPartyCollectionType vavrSorted(int tag, String name, Form form) {
+        return new ThirdPartyCollectionType(
                         tag,
                         VAVR + name,
                         form,
@@ -347,7 +350,7 @@ final class OptionalLibraries {
         return Arrays.asList(isRight, get(either, EITHER, isRight ? "get" : "getLeft"));
     }
 
-    private static LibraryType persistent(int tag, String name, Form form, String factory) {
+    private static ThirdPartyCollectionType persistent(int tag, String name, Form form, String factory) {
         return jdkBased(
                 tag,
                 PCOLLECTIONS + name,

@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.FieldUsage.Recovery;
+import org.uitto.kryo.internal.TransientFieldAnalysis.Recovery;
 import org.uitto.kryo.internal.ValueDiff.Difference;
 
 /**
@@ -51,7 +51,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
     private boolean isOpaque(Object value) {
         return !ClassFields.isJdk(value.getClass())
                 && isOpaque.test(value.getClass())
-                && ContainerView.of(value) == null;
+                && CollectionContents.of(value) == null;
     }
 
     @Override
@@ -64,7 +64,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
             return value != null;
         }
         boolean isRestructured = isOpaque.test(type);
-        if (isRestructured && !(UncheckedClassFinder.isScalar(field.getType()) && accessorOf(field) != null)) {
+        if (isRestructured && !(RoundTripCandidateFinder.isScalar(field.getType()) && accessorOf(field) != null)) {
             return false;
         }
         boolean maySkip = isRestructured
@@ -76,7 +76,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
     }
 
     private boolean isRecovered(Field field, Object before, Object after) {
-        FieldUsage usage = FieldUsage.of(before.getClass());
+        TransientFieldAnalysis usage = TransientFieldAnalysis.of(before.getClass());
         Recovery recovery = usage.recoveryOf(field);
         if (recovery == Recovery.UNUSED) {
             return !ClassFields.isSerialized(field);
@@ -114,8 +114,8 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
 
     @Override
     public @Nullable String inspect(Object before, Object after) {
-        ContainerView contents = ContainerView.of(before);
-        ContainerView copied = ContainerView.of(after);
+        CollectionContents contents = CollectionContents.of(before);
+        CollectionContents copied = CollectionContents.of(after);
         if (contents != null && copied != null) {
             String found = lostOrder(before, after, contents, copied);
             found = found != null ? found : lostKey(before, contents, copied);
@@ -129,7 +129,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
     }
 
     private static @Nullable String lostOrder(
-            Object before, Object after, ContainerView contents, ContainerView copied) {
+            Object before, Object after, CollectionContents contents, CollectionContents copied) {
         boolean promisesOrder =
                 before instanceof SortedSet || before instanceof SortedMap || before instanceof LinkedHashSet;
         if (promisesOrder
@@ -157,7 +157,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
         return clone.keySet().iterator().next() != first;
     }
 
-    private @Nullable String lostKey(Object before, ContainerView contents, ContainerView copied) {
+    private @Nullable String lostKey(Object before, CollectionContents contents, CollectionContents copied) {
         if (!contents.isHashed() || copied.isMap() != contents.isMap()) {
             return null;
         }
@@ -185,11 +185,13 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
     /** The fields of a class that stores its elements itself are internal, unless an accessor exposes them. */
     private @Nullable String lostProperty(Object before, Object after) {
         Class<?> type = before.getClass();
-        if (type != after.getClass() || LibraryType.of(type) != null || ValueDiff.extendsJdkContainer(type)) {
+        if (type != after.getClass()
+                || ThirdPartyCollectionType.of(type) != null
+                || ValueDiff.extendsJdkContainer(type)) {
             return null;
         }
         for (Field field : ClassFields.of(type)) {
-            boolean isProperty = UncheckedClassFinder.isScalar(field.getType())
+            boolean isProperty = RoundTripCandidateFinder.isScalar(field.getType())
                     && ClassFields.isSerialized(field)
                     && (!field.getType().isPrimitive() || accessorOf(field) != null);
             if (isProperty
@@ -228,7 +230,7 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
                     && ClassFields.isSerialized(field)
                     && ClassFields.read(field, value) instanceof Integer hash
                     && hash != 0
-                    && FieldUsage.of(value.getClass()).mayHoldHash(field)
+                    && TransientFieldAnalysis.of(value.getClass()).mayHoldHash(field)
                     && !unchecked.contains(nameOf(field))
                     && (hash == System.identityHashCode(value)
                             || (hash == value.hashCode()

@@ -1,11 +1,11 @@
 package org.uitto.kryo.internal;
 
-import static org.uitto.kryo.internal.LibraryType.Form.HASH_MAP;
-import static org.uitto.kryo.internal.LibraryType.Form.HASH_SET;
-import static org.uitto.kryo.internal.LibraryType.Form.LINKED_MAP;
-import static org.uitto.kryo.internal.LibraryType.Form.LINKED_SET;
-import static org.uitto.kryo.internal.LibraryType.Form.SEQUENCE;
-import static org.uitto.kryo.internal.LibraryType.Form.SORTED_MAP;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.HASH_MAP;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.HASH_SET;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.LINKED_MAP;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.LINKED_SET;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.SEQUENCE;
+import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.SORTED_MAP;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.uitto.kryo.internal.LibraryType.Form;
-import org.uitto.kryo.internal.LibraryType.Parts;
+import org.uitto.kryo.internal.ThirdPartyCollectionType.Form;
+import org.uitto.kryo.internal.ThirdPartyCollectionType.Parts;
 import scala.Option;
 import scala.Product;
 import scala.Tuple2;
@@ -51,11 +51,11 @@ final class ScalaTypes {
 
     private ScalaTypes() {}
 
-    static List<LibraryType> all() {
+    static List<ThirdPartyCollectionType> all() {
         return Stream.of(immutable(), mutable(), values()).flatMap(List::stream).toList();
     }
 
-    private static List<LibraryType> immutable() {
+    private static List<ThirdPartyCollectionType> immutable() {
         return List.of(
                 collection(1, IMMUTABLE + "List", SEQUENCE, scala.collection.immutable.List$.MODULE$),
                 collection(2, IMMUTABLE + "Vector", SEQUENCE, scala.collection.immutable.Vector$.MODULE$),
@@ -86,7 +86,7 @@ final class ScalaTypes {
                 value(14, IMMUTABLE + "Range", ScalaTypes::boundsOf, ScalaTypes::range));
     }
 
-    private static List<LibraryType> mutable() {
+    private static List<ThirdPartyCollectionType> mutable() {
         return List.of(
                 collection(20, MUTABLE + "ArrayBuffer", SEQUENCE, scala.collection.mutable.ArrayBuffer$.MODULE$),
                 collection(21, MUTABLE + "ListBuffer", SEQUENCE, scala.collection.mutable.ListBuffer$.MODULE$),
@@ -101,7 +101,7 @@ final class ScalaTypes {
                 sortedMap(30, MUTABLE + "TreeMap", scala.collection.mutable.TreeMap$.MODULE$));
     }
 
-    private static List<LibraryType> values() {
+    private static List<ThirdPartyCollectionType> values() {
         return List.of(
                 value(
                         40,
@@ -113,7 +113,7 @@ final class ScalaTypes {
                         "scala.util.Either",
                         either -> Arrays.asList(((Either) either).isRight(), ((Product) either).productElement(0)),
                         items -> (Boolean) items.get(0) ? new Right<>(items.get(1)) : new Left<>(items.get(1))),
-                new LibraryType(
+                new ThirdPartyCollectionType(
                         42,
                         "scala.Tuple\\d+",
                         SEQUENCE,
@@ -131,7 +131,7 @@ final class ScalaTypes {
                         ScalaTypes::digitsOf,
                         items -> new scala.math.BigDecimal(
                                 (BigDecimal) items.get(0), new MathContext((String) items.get(1)))),
-                new LibraryType(
+                new ThirdPartyCollectionType(
                         45,
                         ORDERINGS,
                         SEQUENCE,
@@ -144,21 +144,22 @@ final class ScalaTypes {
                         items -> ((Ordering) items.get(0)).reverse()));
     }
 
-    private static LibraryType collection(int tag, String names, Form form, IterableFactory factory) {
+    private static ThirdPartyCollectionType collection(int tag, String names, Form form, IterableFactory factory) {
         return elements(tag, names, form, parts -> factory.from(elementsOf(parts)));
     }
 
-    private static LibraryType sortedSet(int tag, String names, SortedIterableFactory factory) {
+    private static ThirdPartyCollectionType sortedSet(int tag, String names, SortedIterableFactory factory) {
         return elements(tag, names, SEQUENCE, parts -> factory.from(elementsOf(parts), orderingOf(parts)))
                 .sortedBy(set -> ((SortedOps) set).ordering());
     }
 
-    private static LibraryType map(int tag, String names, Form form, MapFactory factory) {
-        return new LibraryType(tag, names, form, ScalaTypes::entriesOf, parts -> factory.from(tuplesOf(parts)));
+    private static ThirdPartyCollectionType map(int tag, String names, Form form, MapFactory factory) {
+        return new ThirdPartyCollectionType(
+                tag, names, form, ScalaTypes::entriesOf, parts -> factory.from(tuplesOf(parts)));
     }
 
-    private static LibraryType sortedMap(int tag, String names, SortedMapFactory factory) {
-        return new LibraryType(
+    private static ThirdPartyCollectionType sortedMap(int tag, String names, SortedMapFactory factory) {
+        return new ThirdPartyCollectionType(
                         tag,
                         names,
                         SORTED_MAP,
@@ -167,8 +168,9 @@ final class ScalaTypes {
                 .sortedBy(map -> ((SortedOps) map).ordering());
     }
 
-    private static LibraryType elements(int tag, String names, Form form, LibraryType.Factory factory) {
-        return new LibraryType(
+    private static ThirdPartyCollectionType elements(
+            int tag, String names, Form form, ThirdPartyCollectionType.Factory factory) {
+        return new ThirdPartyCollectionType(
                 tag,
                 names,
                 form,
@@ -176,9 +178,9 @@ final class ScalaTypes {
                 factory);
     }
 
-    private static LibraryType value(
+    private static ThirdPartyCollectionType value(
             int tag, String names, Function<Object, Iterable<?>> items, Function<List<Object>, Object> factory) {
-        return new LibraryType(tag, names, SEQUENCE, items, parts -> factory.apply(parts.items()));
+        return new ThirdPartyCollectionType(tag, names, SEQUENCE, items, parts -> factory.apply(parts.items()));
     }
 
     private static Iterable<?> entriesOf(Object map) {

@@ -128,8 +128,8 @@ public final class ValueDiff {
         if (found != null) {
             return at(pair, found, true);
         }
-        ContainerView first = ContainerView.of(before);
-        ContainerView second = first == null ? null : ContainerView.of(after);
+        CollectionContents first = CollectionContents.of(before);
+        CollectionContents second = first == null ? null : CollectionContents.of(after);
         if (first != null && second != null && first.isMap() == second.isMap()) {
             if (before.getClass() == after.getClass() && extendsJdkContainer(before.getClass())) {
                 addFields(pair, before, after);
@@ -196,7 +196,7 @@ public final class ValueDiff {
         return changed(new Pair(pair, null, index, Array.get(before, index), Array.get(after, index)));
     }
 
-    private @Nullable Difference compareContents(Pair pair, ContainerView first, ContainerView second) {
+    private @Nullable Difference compareContents(Pair pair, CollectionContents first, CollectionContents second) {
         List<Object> before = first.toList();
         List<Object> after = second.toList();
         if (before.size() != after.size()) {
@@ -277,7 +277,7 @@ public final class ValueDiff {
             return Objects.hashCode(pathOf(value));
         }
         int hash = 1;
-        ContainerView contents = ContainerView.of(value);
+        CollectionContents contents = CollectionContents.of(value);
         if (contents != null) {
             for (Object item : contents.items()) {
                 hash += fingerprint(contents.keyOf(item), depth - 1);

@@ -30,7 +30,7 @@ public final class ValueSize {
     }
 
     private static void addParts(Object value, List<Object> parts, int maxCount) {
-        ContainerView contents = ContainerView.of(value);
+        CollectionContents contents = CollectionContents.of(value);
         if (contents == null) {
             ClassFields.of(value.getClass()).stream()
                     .filter(ClassFields::isSerialized)

@@ -5,7 +5,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.LogPosition;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.NodeIncarnation;
 
 /** A notice from a {@link LogStore} to the actor that owns the log. */
@@ -17,7 +17,7 @@ public sealed interface LogNotice extends NoSerializationVerificationNeeded {
      * @param log the log; the store keeps no reference to it
      * @param start the current incarnation, which is already durable
      */
-    record Recovered(LogWindow log, TermAndVote saved, StorageRecord storage, NodeIncarnation start)
+    record Recovered(InMemoryLog log, TermAndVote saved, StorageRecord storage, NodeIncarnation start)
             implements LogNotice {}
 
     /**

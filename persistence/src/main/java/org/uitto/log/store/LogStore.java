@@ -35,7 +35,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
@@ -78,7 +78,7 @@ public final class LogStore extends AbstractPersistentActor {
 
     // During recovery: the log so far, and the last event replayed.
     private final Replay replay = new Replay();
-    private LogWindow recovering = new LogWindow();
+    private InMemoryLog recovering = new InMemoryLog();
     private long replayedTo;
 
     // The durable state.
@@ -220,7 +220,7 @@ public final class LogStore extends AbstractPersistentActor {
      */
     private void skipCompactedTo(LogPosition base) {
         if (base.index() > recovering.last().index()) {
-            recovering = new LogWindow(base);
+            recovering = new InMemoryLog(base);
         }
     }
 
@@ -230,7 +230,7 @@ public final class LogStore extends AbstractPersistentActor {
      */
     private void restartIfTruncatedAt(LogPosition prev) {
         if (prev.index() < recovering.base().index() && recovering.snapshot().isEmpty()) {
-            recovering = new LogWindow(prev);
+            recovering = new InMemoryLog(prev);
         }
     }
 
@@ -262,8 +262,8 @@ public final class LogStore extends AbstractPersistentActor {
         persistAsync(new LogMutations(mutations), event -> {
             event.mutations().forEach(this::onDurable);
             newest = durable.copy();
-            LogWindow log = recovering;
-            recovering = new LogWindow();
+            InMemoryLog log = recovering;
+            recovering = new InMemoryLog();
             owner.tell(new Recovered(log, durable.saved(), own, start));
         });
     }

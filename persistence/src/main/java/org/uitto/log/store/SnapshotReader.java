@@ -9,9 +9,9 @@ import org.slf4j.LoggerFactory;
 import org.uitto.damage.DamagedSnapshot;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.store.PartLoader.Part;
 import org.uitto.log.store.SnapshotNotice.Loaded;
 import org.uitto.log.store.SnapshotNotice.Unreadable;
+import org.uitto.log.store.SnapshotPartLoader.Part;
 import org.uitto.log.store.SnapshotStorage.Piece;
 import org.uitto.log.store.SnapshotStorage.ReadPiece;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
@@ -26,15 +26,15 @@ final class SnapshotReader {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReader.class);
 
     private final StorageSetup setup;
-    private final SnapshotSlots slots;
-    private final PartLoader loader;
+    private final CurrentAndSpareSnapshots slots;
+    private final SnapshotPartLoader loader;
     private final org.apache.pekko.actor.ActorRef storage;
     private final ActorRef<? super SnapshotNotice> owner;
 
     SnapshotReader(
             StorageSetup setup,
-            SnapshotSlots slots,
-            PartLoader loader,
+            CurrentAndSpareSnapshots slots,
+            SnapshotPartLoader loader,
             org.apache.pekko.actor.ActorRef storage,
             ActorRef<? super SnapshotNotice> owner) {
         this.setup = setup;

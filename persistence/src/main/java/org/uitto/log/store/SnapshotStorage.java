@@ -28,12 +28,12 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.store.PartLoader.Part;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.Loaded;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.log.store.SnapshotNotice.Unreadable;
+import org.uitto.log.store.SnapshotPartLoader.Part;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
@@ -129,8 +129,8 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
 
     private final StorageSetup setup;
     private final String persistenceId;
-    private final SnapshotSlots slots;
-    private final PartLoader loader;
+    private final CurrentAndSpareSnapshots slots;
+    private final SnapshotPartLoader loader;
     private final SnapshotReader reader;
     private final SnapshotWriter writer;
 
@@ -143,8 +143,8 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     private SnapshotStorage(StorageSetup setup, ActorRef<? super SnapshotNotice> owner) {
         this.setup = setup;
         this.persistenceId = "uitto/" + setup.group() + "/snapshots/" + setup.node();
-        this.slots = new SnapshotSlots(setup.clock());
-        this.loader = new PartLoader(this::loadPart);
+        this.slots = new CurrentAndSpareSnapshots(setup.clock());
+        this.loader = new SnapshotPartLoader(this::loadPart);
         this.reader = new SnapshotReader(setup, slots, loader, getSelf(), owner);
         this.writer = new SnapshotWriter(setup, slots, loader, new Disk(), owner);
     }

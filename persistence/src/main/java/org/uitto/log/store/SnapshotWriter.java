@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.store.PartLoader.Part;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
+import org.uitto.log.store.SnapshotPartLoader.Part;
 import org.uitto.log.store.SnapshotStorage.Fetch;
 import org.uitto.log.store.SnapshotStorage.Save;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
@@ -53,8 +53,8 @@ final class SnapshotWriter {
     }
 
     private final StorageSetup setup;
-    private final SnapshotSlots slots;
-    private final PartLoader loader;
+    private final CurrentAndSpareSnapshots slots;
+    private final SnapshotPartLoader loader;
     private final Disk disk;
     private final ActorRef<? super SnapshotNotice> owner;
 
@@ -66,8 +66,8 @@ final class SnapshotWriter {
 
     SnapshotWriter(
             StorageSetup setup,
-            SnapshotSlots slots,
-            PartLoader loader,
+            CurrentAndSpareSnapshots slots,
+            SnapshotPartLoader loader,
             Disk disk,
             ActorRef<? super SnapshotNotice> owner) {
         this.setup = setup;

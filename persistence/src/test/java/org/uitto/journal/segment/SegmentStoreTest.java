@@ -309,7 +309,7 @@ final class SegmentStoreTest {
         open().close();
         SegmentStore.open(disk, nameless, Runnable::run, warnings::add).close();
 
-        assertEquals("test/one", Identity.read(disk).orElseThrow().owner());
+        assertEquals("test/one", JournalIdentityFile.read(disk).orElseThrow().owner());
     }
 
     @Test

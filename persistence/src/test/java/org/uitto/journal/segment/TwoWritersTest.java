@@ -104,7 +104,7 @@ final class TwoWritersTest {
         try (JournalInspection inspection = JournalInspection.of(beforeAll)) {
             JournalReport report = inspection.verify();
             assertFalse(report.isSound());
-            assertEquals(ConcurrentWriters.FILE, report.findings().get(0).file());
+            assertEquals(WriterConflictMarker.FILE, report.findings().get(0).file());
         }
     }
 }

@@ -39,13 +39,13 @@ class CompactedLogTest {
     }
 
     /** Entries 1 to 3 of term 2 and 4 to 8 of term 3, in two batches. */
-    private static LogWindow eightEntries() {
-        LogWindow log = new LogWindow();
+    private static InMemoryLog eightEntries() {
+        InMemoryLog log = new InMemoryLog();
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(batch(2, 1, 3), batch(3, 4, 5))));
         return log;
     }
 
-    private static void apply(LogWindow log, LogMutation mutation) {
+    private static void apply(InMemoryLog log, LogMutation mutation) {
         if (mutation instanceof EntriesAppended appended) {
             log.apply(appended);
         } else if (mutation instanceof PrefixCompacted compacted) {
@@ -59,7 +59,7 @@ class CompactedLogTest {
     void matchesTheModelUnderRandomTruncationAndCompaction() {
         for (int seed = 0; seed < 400; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            LogWindow log = LogWindowTest.anyLog(random);
+            InMemoryLog log = InMemoryLogTest.anyLog(random);
             NaiveCompactedLog naive = new NaiveCompactedLog();
             for (int step = 0; step < 60; step++) {
                 LogMutation mutation = naive.anyMutation(random);
@@ -79,7 +79,7 @@ class CompactedLogTest {
     }
 
     private static void comparePositions(
-            NaiveCompactedLog naive, LogWindow log, SplittableRandom random, String where) {
+            NaiveCompactedLog naive, InMemoryLog log, SplittableRandom random, String where) {
         for (long index = naive.base.index(); index <= naive.last().index(); index++) {
             LogPosition position = naive.positionAt(index);
             assertEquals(position, log.positionAt(index), where);
@@ -93,7 +93,7 @@ class CompactedLogTest {
         assertEquals(naive.lastIndexUpTo(maxIndex, maxTerm), log.lastIndexUpTo(maxIndex, maxTerm), where);
     }
 
-    private static void compareReads(NaiveCompactedLog naive, LogWindow log, SplittableRandom random, String where) {
+    private static void compareReads(NaiveCompactedLog naive, InMemoryLog log, SplittableRandom random, String where) {
         if (naive.entries.isEmpty()) {
             assertEquals(
                     List.of(), log.read(naive.last().index() + 1, naive.last().index(), 100), where);
@@ -115,7 +115,7 @@ class CompactedLogTest {
 
     /** Checks that enough bytes are retained, and that they would be too few without the first batch. */
     private static void compareRetainedBytes(
-            NaiveCompactedLog naive, LogWindow log, SplittableRandom random, String where) {
+            NaiveCompactedLog naive, InMemoryLog log, SplittableRandom random, String where) {
         long lastIndex = random.nextLong(naive.base.index(), naive.last().index() + 1);
         long keptBytes = random.nextLong(300);
 
@@ -134,7 +134,7 @@ class CompactedLogTest {
     void returnedEntriesAreUnaffectedByCompaction() {
         for (int seed = 0; seed < 100; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            LogWindow log = LogWindowTest.anyLog(random);
+            InMemoryLog log = InMemoryLogTest.anyLog(random);
             NaiveCompactedLog naive = new NaiveCompactedLog();
             List<List<EntryBatch>> handedOut = new ArrayList<>();
             List<List<Entry>> asTheyWere = new ArrayList<>();
@@ -156,7 +156,7 @@ class CompactedLogTest {
 
     @Test
     void startsAfterItsBaseAndKnowsTheBaseTerm() {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
 
         log.apply(compacted(snapshot(3, 6), 3, 5));
 
@@ -170,7 +170,7 @@ class CompactedLogTest {
 
     @Test
     void acceptsAppendsAfterFullCompaction() {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
 
         log.apply(compacted(snapshot(3, 8), 3, 8));
 
@@ -183,7 +183,7 @@ class CompactedLogTest {
     @Test
     @DisplayName("D1 an installed snapshot leaves nothing of the log that was there")
     void installedSnapshotReplacesTheWholeLog() {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
 
         log.apply(new SnapshotInstalled(snapshot(5, 6)));
 
@@ -196,7 +196,7 @@ class CompactedLogTest {
     @Test
     @DisplayName("D12 replaying an earlier compaction has no effect")
     void replayedEarlierCompactionHasNoEffect() {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
         log.apply(compacted(snapshot(3, 8), 3, 7));
 
         log.apply(compacted(snapshot(2, 2), 2, 1));
@@ -208,7 +208,7 @@ class CompactedLogTest {
 
     @Test
     void aLaterSnapshotMayKeepAllEntries() {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
         log.apply(compacted(snapshot(2, 3), 2, 2));
 
         log.apply(compacted(snapshot(3, 8), 2, 2));
@@ -220,7 +220,7 @@ class CompactedLogTest {
     @Test
     @DisplayName("D17 entries that do not follow the compacted log are rejected")
     void rejectsAppendsIntoTheCompactedPrefix() {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
         log.apply(compacted(snapshot(3, 6), 3, 5));
 
         for (LogPosition prev : List.of(LogPosition.ZERO, new LogPosition(2, 3), new LogPosition(2, 5))) {
@@ -233,7 +233,7 @@ class CompactedLogTest {
     @ParameterizedTest
     @ValueSource(longs = {-1, 0, 4, 9})
     void rejectsIndexesOutsideTheLog(long index) {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
         log.apply(compacted(snapshot(3, 6), 3, 5));
 
         assertThrows(IndexOutOfBoundsException.class, () -> log.termAt(index));
@@ -242,7 +242,7 @@ class CompactedLogTest {
 
     @Test
     void readsNothingThatWasCompacted() {
-        LogWindow log = eightEntries();
+        InMemoryLog log = eightEntries();
         log.apply(compacted(snapshot(3, 6), 3, 5));
 
         assertThrows(IndexOutOfBoundsException.class, () -> log.read(5, 8, 100));

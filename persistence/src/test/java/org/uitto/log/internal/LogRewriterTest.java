@@ -17,7 +17,7 @@ class LogRewriterTest {
 
     @Test
     void skipsTermsAndIndexesTheFormerGroupMayHaveUsed() {
-        LogWindow log = new LogWindow();
+        InMemoryLog log = new InMemoryLog();
         EntryBatch before = new EntryBatch(new LogPosition(2, 1), Payloads.single(EntryKind.EVENTS, EVENT));
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(before)));
 

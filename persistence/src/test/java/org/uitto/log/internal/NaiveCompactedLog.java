@@ -19,7 +19,7 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.NaiveLog.Entry;
 
-/** Reference model for a compacted {@link LogWindow}: a plain map of entries. */
+/** Reference model for a compacted {@link InMemoryLog}: a plain map of entries. */
 final class NaiveCompactedLog {
     static final Configuration GROUP = Configuration.of(List.of(new NodeId("a")));
 

@@ -9,7 +9,7 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Payloads;
 
-/** Reference model for {@link LogWindow}: a plain list of entries. */
+/** Reference model for {@link InMemoryLog}: a plain list of entries. */
 public final class NaiveLog {
     /** One entry, its body as text. */
     public record Entry(long term, EntryKind kind, String body) {

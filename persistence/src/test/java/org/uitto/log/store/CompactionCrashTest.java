@@ -38,7 +38,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.log.store.ScriptedSnapshotStore.Kind;
@@ -128,7 +128,7 @@ class CompactionCrashTest {
     private final class Node {
         private final ActorRef log;
         private final ActorRef snapshots;
-        private final LogWindow recovered;
+        private final InMemoryLog recovered;
         private long writeNumber;
 
         Node() {

@@ -23,7 +23,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Log indexes are not journal sequence numbers (scenario K12). */
 class JournalRetentionTest {
@@ -39,7 +39,7 @@ class JournalRetentionTest {
     void releasesExactlyTheEventsWithoutLiveEntries(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         JournalRetention retention = new JournalRetention();
-        LogWindow log = new LogWindow();
+        InMemoryLog log = new InMemoryLog();
         Map<Long, Long> storedAt = new HashMap<>();
         long compactedAt = 0;
         long committed = 0;
@@ -83,7 +83,7 @@ class JournalRetentionTest {
     }
 
     /** Returns a random append, truncation, compaction or snapshot installation that preserves committed entries. */
-    private static LogMutation randomMutation(SplittableRandom random, LogWindow log, long committed, long term) {
+    private static LogMutation randomMutation(SplittableRandom random, InMemoryLog log, long committed, long term) {
         int kind = random.nextInt(10);
         if (kind == 0 && committed > log.base().index()) {
             long index = random.nextLong(log.base().index() + 1, committed + 1);

@@ -24,7 +24,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.TermAndVote;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
 
@@ -42,7 +42,7 @@ class LogStoreLimitsTest {
      * Reopens the log under {@code limits}, sends all {@code writes} at once, and returns the log when they are
      * durable.
      */
-    private LogWindow written(String limits, List<List<LogMutation>> writes) {
+    private InMemoryLog written(String limits, List<List<LogMutation>> writes) {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("""
                         uitto.kryo.limits %s
                         uitto.journal { directory = "%s", segment-size = 1 MiB, reserve = 1 MiB }
@@ -53,7 +53,7 @@ class LogStoreLimitsTest {
             TestProbe<LogNotice> owner = kit.createTestProbe();
             ActorRef store = ((ExtendedActorSystem) Adapter.toClassic(kit.system()))
                     .systemActorOf(LogStore.props(PERSISTENCE_ID, () -> 7, owner.getRef()), "store");
-            LogWindow log = owner.expectMessageClass(Recovered.class, TIMEOUT).log();
+            InMemoryLog log = owner.expectMessageClass(Recovered.class, TIMEOUT).log();
             for (int i = 0; i < writes.size(); i++) {
                 store.tell(new LogStore.Write(i + 1, writes.get(i)), ActorRef.noSender());
                 writes.get(i).stream()
@@ -83,7 +83,7 @@ class LogStoreLimitsTest {
                 prev, List.of(new EntryBatch(new LogPosition(prev.term() + 1, prev.index() + 1), payloads.build())));
     }
 
-    private static List<EntryBatch> contents(LogWindow log) {
+    private static List<EntryBatch> contents(InMemoryLog log) {
         List<EntryBatch> entries = new ArrayList<>();
         for (long index = 1; index <= log.last().index(); index++) {
             entries.addAll(log.read(index, index, Long.MAX_VALUE));
@@ -101,7 +101,7 @@ class LogStoreLimitsTest {
             last = appended.last();
         }
 
-        LogWindow log = written(SMALL, writes);
+        InMemoryLog log = written(SMALL, writes);
 
         assertEquals(300, log.last().index());
         assertEquals(contents(log), contents(written(SMALL, List.of())));
@@ -112,7 +112,7 @@ class LogStoreLimitsTest {
         EntriesAppended first = appended(LogPosition.ZERO, 200, 1000);
         EntriesAppended replacing = appended(new LogPosition(1, 150), 100, 1000);
 
-        LogWindow log = written(SMALL, List.of(List.of(first, replacing)));
+        InMemoryLog log = written(SMALL, List.of(List.of(first, replacing)));
 
         assertEquals(new LogPosition(2, 250), log.last());
         assertEquals(contents(log), contents(written(SMALL, List.of())));
@@ -120,7 +120,7 @@ class LogStoreLimitsTest {
 
     @Test
     void logStaysReadableWhenTheLimitsAreLowered() {
-        LogWindow log = written(DEFAULT_LIMITS, List.of(List.of(appended(LogPosition.ZERO, 200, 1000))));
+        InMemoryLog log = written(DEFAULT_LIMITS, List.of(List.of(appended(LogPosition.ZERO, 200, 1000))));
 
         assertEquals(contents(log), contents(written(SMALL, List.of())));
     }

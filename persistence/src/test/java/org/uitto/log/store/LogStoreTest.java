@@ -45,8 +45,8 @@ import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.LogView;
-import org.uitto.log.internal.LogWindow;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
@@ -222,7 +222,7 @@ class LogStoreTest {
     void everyPrefixOfTheEventsGivesTheLogAsItWas() {
         record AtThatTime(List<EntryBatch> log, TermAndVote saved) {}
         SplittableRandom random = new SplittableRandom(12);
-        LogWindow log = new LogWindow();
+        InMemoryLog log = new InMemoryLog();
         TermAndVote saved = TermAndVote.INITIAL;
         List<LogMutations> events = new ArrayList<>();
         List<AtThatTime> history = new ArrayList<>(List.of(new AtThatTime(List.of(), saved)));
@@ -384,7 +384,7 @@ class LogStoreTest {
                         new LogMutations(List.of(new PrefixCompacted(snapshot, cutAt)))));
         script.lose(1);
 
-        LogWindow log = recoverOnce().log();
+        InMemoryLog log = recoverOnce().log();
 
         assertEquals(cutAt, log.base());
         assertEquals(new LogPosition(2, 9), log.last());
@@ -410,7 +410,7 @@ class LogStoreTest {
         owner.expectMessageClass(Persisted.class, TIMEOUT);
         stopStore(store);
 
-        LogWindow log = recoverOnce().log();
+        InMemoryLog log = recoverOnce().log();
 
         assertEquals(Optional.of(committed), log.configurationAt(3));
         assertEquals(3, log.configurationIndex());

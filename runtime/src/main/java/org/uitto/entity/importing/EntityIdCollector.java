@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 
 /** Collects the ids of the entities to import, and reports when the list may be incomplete. One step runs at a time. */
 final class EntityIdCollector {
@@ -39,7 +39,7 @@ final class EntityIdCollector {
         CompletionStage<?> listed = isJdbc
                 ? CompletableFuture.runAsync(
                         () -> JdbcTables.listJournal(system.classicSystem(), journal.plugin(), ids::add), blocking)
-                : Stages.of(system, journal.persistenceIds().runWith(Sink.foreach(ids::add), system))
+                : CompletionStageConverter.of(system, journal.persistenceIds().runWith(Sink.foreach(ids::add), system))
                         .exceptionally(failure -> {
                             throw SourcePlugins.unavailable(journal.plugin(), failure);
                         });

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 
 /**
  * One pass over all entities of a type in the old journal.
@@ -34,7 +34,7 @@ record ImportRun(
                         () -> plan.progress.accept(progress.outcome()),
                         system.executionContext());
         return EntityIdCollector.of(system, journal, snapshots, plan, progress)
-                .thenCompose(ids -> Stages.of(
+                .thenCompose(ids -> CompletionStageConverter.of(
                         system,
                         Source.from(ids)
                                 .mapAsyncUnordered(plan.parallelism, id -> transfer(id, translator, progress))
@@ -44,8 +44,8 @@ record ImportRun(
     }
 
     private CompletionStage<Done> transfer(String entityId, ImportTranslator translator, ImportProgress progress) {
-        return CompletableFuture.completedFuture(new EntityTransfer(this, entityId, translator, progress))
-                .thenCompose(EntityTransfer::start)
+        return CompletableFuture.completedFuture(new SingleEntityImporter(this, entityId, translator, progress))
+                .thenCompose(SingleEntityImporter::start)
                 .handle((done, failure) -> {
                     if (failure == null) {
                         progress.complete();

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityGroup;
@@ -68,7 +68,8 @@ final class ImportTarget {
         ActorRef<Object> group = groups.floorEntry(key.sliceOf(entityId)).getValue();
         return withRetries(
                 system,
-                () -> Stages.of(system, AskPattern.ask(group, command::apply, timeout(system), system.scheduler())),
+                () -> CompletionStageConverter.of(
+                        system, AskPattern.ask(group, command::apply, timeout(system), system.scheduler())),
                 System.nanoTime());
     }
 
@@ -88,7 +89,8 @@ final class ImportTarget {
         } else if (System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
             return CompletableFuture.failedFuture(new RunFailedException(failure));
         }
-        return Stages.after(system, RETRY_DELAY).thenCompose(paused -> withRetries(system, request, startNanos));
+        return CompletionStageConverter.after(system, RETRY_DELAY)
+                .thenCompose(paused -> withRetries(system, request, startNanos));
     }
 
     static Throwable causeOf(Throwable failure) {

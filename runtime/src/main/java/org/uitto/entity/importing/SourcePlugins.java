@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import scala.reflect.ClassTag;
 
 /** Look-ups and failure handling that the old journal and the old snapshot store share. */
@@ -67,7 +67,7 @@ final class SourcePlugins {
 
     private static CompletionStage<Throwable> probed(
             ActorSystem<?> system, String plugin, Source<?, ?> probe, Throwable failure) {
-        return Stages.of(system, probe.map(any -> true).runWith(Sink.ignore(), system))
+        return CompletionStageConverter.of(system, probe.map(any -> true).runWith(Sink.ignore(), system))
                 .handle((done, again) -> again == null ? failure : unavailable(plugin, failure));
     }
 

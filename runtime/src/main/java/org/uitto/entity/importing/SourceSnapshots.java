@@ -17,7 +17,7 @@ import org.apache.pekko.persistence.snapshot.SnapshotStore;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import scala.jdk.javaapi.OptionConverters;
 
 /** Loads snapshots from the snapshot store of the old application. */
@@ -62,7 +62,7 @@ final class SourceSnapshots {
         if (store == null) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return Stages.of(
+        return CompletionStageConverter.of(
                 system,
                 SourcePlugins.failingRunIfUnavailable(system, plugin, load(store, persistenceId), load(store, PROBE))
                         .runWith(Sink.head(), system));
@@ -71,7 +71,7 @@ final class SourceSnapshots {
     private Source<Optional<SelectedSnapshot>, ?> load(ActorRef from, String persistenceId) {
         LoadSnapshot request = new LoadSnapshot(persistenceId, SnapshotSelectionCriteria.latest(), Long.MAX_VALUE);
         return Source.single(request)
-                .mapAsync(1, load -> Stages.direct(Patterns.ask(from, load, SourceJournal.TIMEOUT)))
+                .mapAsync(1, load -> CompletionStageConverter.direct(Patterns.ask(from, load, SourceJournal.TIMEOUT)))
                 .flatMapConcat(reply -> reply instanceof LoadSnapshotFailed failed
                         ? Source.failed(failed.cause())
                         : Source.single(OptionConverters.toJava(((LoadSnapshotResult) reply).snapshot())));

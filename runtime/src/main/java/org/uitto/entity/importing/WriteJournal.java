@@ -21,7 +21,7 @@ import org.apache.pekko.persistence.journal.AsyncWriteJournal;
 import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 
 /**
  * Replays events from the plugin that wrote them, as a recovering actor does. Unlike a query, a replay shows the manifests that a typed
@@ -67,7 +67,7 @@ final class WriteJournal {
     }
 
     private CompletionStage<List<Object>> replay(String persistenceId, long from) {
-        return Stages.of(
+        return CompletionStageConverter.of(
                 system,
                 Source.actorRef(
                                 reply -> Optional.empty(),

@@ -2,7 +2,7 @@
  * Imports entities from Pekko Cluster Sharding with their event history. The entry point is
  * {@link org.uitto.entity.importing.EntityImport}.
  *
- * <p>{@code EntityIdCollector} lists the entities and {@code EntityTransfer} imports each: {@code SourceJournal} and
+ * <p>{@code EntityIdCollector} lists the entities and {@code SingleEntityImporter} imports each: {@code SourceJournal} and
  * {@code SourceSnapshots} read, {@code SourceReader} forms batches and {@code ImportTarget} sends them. Each entity
  * stores its import offset. Needs {@code pekko-persistence-query} on the class path, and
  * {@code pekko-persistence-typed} for typed adapters; {@code uitto-runtime} brings in neither.

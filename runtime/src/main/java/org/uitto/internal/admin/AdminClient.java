@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.uitto.access.Connections;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.settings.AddressParser;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
@@ -56,7 +56,7 @@ public final class AdminClient {
         return logins.ask(
                         path,
                         timeout,
-                        (to, wrap) -> Stages.of(
+                        (to, wrap) -> CompletionStageConverter.of(
                                 system,
                                 Patterns.askWithReplyTo(
                                         to, replyTo -> wrap.apply(request.apply(Adapter.toTyped(replyTo))), timeout)))
@@ -81,7 +81,7 @@ public final class AdminClient {
             Function<ActorRef<Reply>, ReplicaInput> request,
             Duration timeout) {
         ActorSelection replica = Adapter.toClassic(system).actorSelection(replicaPath(group, contact));
-        return Stages.of(
+        return CompletionStageConverter.of(
                         system,
                         Patterns.askWithReplyTo(replica, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout))
                 .thenApply(reply::cast);
@@ -108,7 +108,7 @@ public final class AdminClient {
 
     private CompletionStage<List<GroupId>> groups(
             ActorSelection directory, Optional<GroupId> after, List<GroupId> collected, Duration timeout) {
-        return Stages.of(
+        return CompletionStageConverter.of(
                         system,
                         Patterns.askWithReplyTo(
                                 directory, reply -> new ListGroups(after, Adapter.toTyped(reply)), timeout))
@@ -133,7 +133,7 @@ public final class AdminClient {
                 new LinkedHashMap<>(replicas); // Copying into a TreeMap fails if groups are removed concurrently.
         return collected(
                 present.keySet(),
-                group -> Stages.of(
+                group -> CompletionStageConverter.of(
                         system,
                         AskPattern.ask(
                                 present.get(group),

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.pattern.Patterns;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.LeaderSearch.Leader;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -98,7 +98,7 @@ public final class MembershipOperation {
         return deadline.expiresWithin(PAUSE)
                 ? CompletableFuture.completedFuture(outcome)
                 // Each poll nests a stage. Completing hundreds of them on one thread would overflow its stack.
-                : Stages.of(system, Patterns.after(PAUSE, system, next::get));
+                : CompletionStageConverter.of(system, Patterns.after(PAUSE, system, next::get));
     }
 
     private CompletionStage<MembershipOutcome> start() {

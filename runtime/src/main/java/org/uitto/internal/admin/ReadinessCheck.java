@@ -95,7 +95,7 @@ public final class ReadinessCheck {
         if (own.trouble().isPresent()) {
             return obstacle(own, own.trouble().get());
         } else if (!hasLeader || !own.configuration().isMember(own.node())) {
-            return new MemberSearch(adminClient, own, timeout)
+            return new MemberRemovalCheck(adminClient, own, timeout)
                     .isRemoved(contacts.apply(own.group()))
                     .thenApply(isRemoved -> isRemoved
                             ? notMember(own)

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 
 /**
  * Watches actors that must live as long as their actor system. This process never stops them, but anyone who can reach
@@ -153,7 +153,7 @@ public final class CriticalActorWatcher {
                     .error(
                             "{} This node cannot run without it and is shutting down. Restart it; its data is intact.",
                             message);
-            Stages.of(system, CoordinatedShutdown.get(system).runAll(new ActorTerminated(message)))
+            CompletionStageConverter.of(system, CoordinatedShutdown.get(system).runAll(new ActorTerminated(message)))
                     .whenComplete((done, failure) -> stopRemoting());
         }
     }

@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.log.GroupId;
 import org.uitto.node.Members;
@@ -167,7 +167,7 @@ final class HostedGroups {
 
     /** Retries until the deadline, because a transfer that was already in progress may time out early. */
     private CompletionStage<Done> transferLeadership(ActorRef<ReplicaInput> replica, Deadline deadline) {
-        return Stages.of(
+        return CompletionStageConverter.of(
                         system,
                         AskPattern.<ReplicaInput, TransferOutcome>ask(
                                 replica,

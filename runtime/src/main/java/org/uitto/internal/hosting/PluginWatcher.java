@@ -3,7 +3,7 @@ package org.uitto.internal.hosting;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.core.RoleState;
-import org.uitto.internal.settings.DataPlugins;
+import org.uitto.internal.settings.PersistencePluginStarter;
 import org.uitto.log.internal.LogView;
 import org.uitto.role.internal.RoleObserver;
 
@@ -24,7 +24,7 @@ final class PluginWatcher implements RoleObserver {
     @Override
     public void onStarted(RoleState initial, LogView log) {
         if (!isWatching.getAndSet(true)) {
-            DataPlugins.actors(system).forEach(criticalActors::add);
+            PersistencePluginStarter.actors(system).forEach(criticalActors::add);
         }
     }
 }

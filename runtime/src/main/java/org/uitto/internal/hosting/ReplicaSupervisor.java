@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.core.RoleState;
 import org.uitto.damage.DamagedEvents;
 import org.uitto.damage.DamagedSnapshot;
@@ -131,7 +131,7 @@ final class ReplicaSupervisor {
         public void onStarted(RoleState initial, LogView log) {
             String raft = "/system/" + Members.replicaName(group, incarnation) + "/" + PeerTransport.RAFT + "/";
             for (String part : List.of("log-*", PeerTransport.SNAPSHOTS)) {
-                Stages.of(
+                CompletionStageConverter.of(
                                 system,
                                 Adapter.toClassic(system)
                                         .actorSelection(raft + part)

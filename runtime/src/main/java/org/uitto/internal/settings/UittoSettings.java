@@ -20,7 +20,7 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.Members;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.RaftSettings;
@@ -299,7 +299,7 @@ public record UittoSettings(
     }
 
     private static ReplicaSettings replica(Config config) {
-        count(config, StateGuard.LIMIT_SETTING);
+        count(config, MutableStateCopier.LIMIT_SETTING);
         return new ReplicaSettings(
                 count(config, "uitto.replica.max-uncommitted-commands"),
                 bytes(config, "uitto.replica.max-uncommitted-bytes"),

@@ -26,8 +26,8 @@ import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.LogRewriter;
-import org.uitto.log.internal.LogWindow;
 import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.platform.Platform;
 
@@ -59,7 +59,7 @@ final class ForcedReconfiguration {
             long commitIndex,
             SortedMap<NodeId, String> survivors,
             Consumer<List<LogMutation>> disk) {
-        LogWindow log = current.log();
+        InMemoryLog log = current.log();
         if (!log.last().equals(expected)) {
             throw new IllegalStateException("The log of " + self + " now ends with entry " + log.last() + ", not with "
                     + expected + ": it has changed since the plan was made. Plan the recovery again");
@@ -151,7 +151,7 @@ final class ForcedReconfiguration {
     /**
      * Returns the rewritten entries, from the first that carries data specific to the former group; empty if none does.
      */
-    private static Optional<EntriesAppended> cleaned(LogWindow log, LogPosition base) {
+    private static Optional<EntriesAppended> cleaned(InMemoryLog log, LogPosition base) {
         if (log.last().index() == base.index()) {
             return Optional.empty();
         }

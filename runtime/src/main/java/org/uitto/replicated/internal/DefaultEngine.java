@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.replicated.Engine;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.BehaviorClasses;
-import org.uitto.replicated.internal.behavior.GuardedBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
+import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.protocol.ReplicatedRegistrar;
-import org.uitto.replicated.internal.proxy.CommandStage;
+import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 
 /** The implementation of {@link Engine}, which loads it by name. */
@@ -26,20 +26,20 @@ public final class DefaultEngine extends Engine {
     @Override
     protected <In, Command, Reply> Flow<In, Reply, NotUsed> commandFlow(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {
-        return Flow.fromGraph(new CommandStage<>(actor, inFlight, timeout, command));
+        return Flow.fromGraph(new CommandFlowGraphStage<>(actor, inFlight, timeout, command));
     }
 
     @Override
     protected <Command, Event, State> ReplicatedBehavior<Command, Event, State> guard(
             ReplicatedBehavior<Command, Event, State> behavior, @Nullable ActorSystem<?> system) {
-        return GuardedBehavior.withoutSteps(behavior, StateGuard.exact(system));
+        return DefensiveCopyBehavior.withoutSteps(behavior, MutableStateCopier.exact(system));
     }
 
     @Override
     protected BiFunction<String, Object, Object> roundTrip(
             ReplicatedBehavior<?, ?, ?> behavior, ActorSystem<?> system) {
-        BehaviorClasses.missingForLog(system, behavior)
-                .or(() -> BehaviorClasses.missingForCommands(system, behavior))
+        BehaviorSerializabilityCheck.missingForLog(system, behavior)
+                .or(() -> BehaviorSerializabilityCheck.missingForCommands(system, behavior))
                 .ifPresent(missing -> {
                     throw new IllegalArgumentException(missing);
                 });

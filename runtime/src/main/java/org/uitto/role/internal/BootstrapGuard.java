@@ -60,7 +60,7 @@ final class BootstrapGuard {
         if (!ForeignGroupFilter.isHelloOrReply(message) || !isClosed()) {
             return false;
         }
-        if (!ForeignNodes.isNotice(envelope)) {
+        if (!GroupNameConflictTracker.isNotice(envelope)) {
             delayed.put(new Kind(message.from(), message.getClass()), envelope);
         }
         return true;
@@ -77,7 +77,7 @@ final class BootstrapGuard {
                             node.setup.self(),
                             node.setup.group(),
                             envelope.message().from(),
-                            ForeignNodes.addressOf(envelope),
+                            GroupNameConflictTracker.addressOf(envelope),
                             node.setup.self());
         }
     }

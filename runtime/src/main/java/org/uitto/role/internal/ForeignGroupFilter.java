@@ -27,18 +27,18 @@ final class ForeignGroupFilter {
         FOREIGN
     }
 
-    private final Map<NodeId, SenderInfo> senders = new HashMap<>();
+    private final Map<NodeId, SenderGroupAndVersion> senders = new HashMap<>();
     private final Map<NodeId, StorageId> lostStorages = new HashMap<>();
     private Optional<NodeId> successor = Optional.empty();
 
     /** Classifies the sender of {@code envelope}, given the identity of this node's group if it is known. */
     Origin originOf(PeerEnvelope envelope, Optional<GroupIdentity> own) {
         NodeId from = envelope.message().from();
-        SenderInfo sender = envelope.senderInfo();
+        SenderGroupAndVersion sender = envelope.senderInfo();
         senders.put(from, sender);
-        if (own.isEmpty() || sender.kind() == SenderInfo.Kind.UNAWARE) {
+        if (own.isEmpty() || sender.kind() == SenderGroupAndVersion.Kind.UNAWARE) {
             return Origin.PEER;
-        } else if (sender.kind() == SenderInfo.Kind.SILENT) {
+        } else if (sender.kind() == SenderGroupAndVersion.Kind.SILENT) {
             return isHelloOrReply(envelope.message()) ? Origin.PEER : Origin.UNDECLARED;
         } else if (sender.group().isEmpty()) {
             return Origin.PEER; // It has yet to learn the identity from this group.
@@ -53,7 +53,7 @@ final class ForeignGroupFilter {
     static Origin originOfLostNode(PeerEnvelope envelope) {
         boolean isHelloRequest = envelope.message() instanceof PeerMessage.Hello
                 && envelope.senderInfo().kind()
-                        != SenderInfo.Kind.UNAWARE; // Release 0.1 would exchange hellos endlessly.
+                        != SenderGroupAndVersion.Kind.UNAWARE; // Release 0.1 would exchange hellos endlessly.
         return isHelloRequest || !isHelloOrReply(envelope.message()) ? Origin.UNDECLARED : Origin.FOREIGN;
     }
 
@@ -115,26 +115,27 @@ final class ForeignGroupFilter {
     }
 
     /** Returns the sender info for messages to {@code peer}. */
-    SenderInfo senderInfoFor(NodeId peer, Optional<GroupIdentity> own) {
-        boolean understands = senders.getOrDefault(peer, SenderInfo.UNAWARE).kind() != SenderInfo.Kind.UNAWARE;
+    SenderGroupAndVersion senderInfoFor(NodeId peer, Optional<GroupIdentity> own) {
+        boolean understands =
+                senders.getOrDefault(peer, SenderGroupAndVersion.UNAWARE).kind() != SenderGroupAndVersion.Kind.UNAWARE;
         StorageId lost = lostStorages.get(peer);
         return !understands
-                ? SenderInfo.SILENT
-                : SenderInfo.declaring(lost == null ? own : Optional.of(GroupIdentity.fencing(lost)));
+                ? SenderGroupAndVersion.SILENT
+                : SenderGroupAndVersion.declaring(lost == null ? own : Optional.of(GroupIdentity.fencing(lost)));
     }
 
     /** Returns whether {@code peer} has reported its group identity, or that it knows of none. */
     boolean tellsItsGroup(NodeId peer) {
-        return senders.getOrDefault(peer, SenderInfo.UNAWARE).kind() == SenderInfo.Kind.TOLD;
+        return senders.getOrDefault(peer, SenderGroupAndVersion.UNAWARE).kind() == SenderGroupAndVersion.Kind.TOLD;
     }
 
-    /** Returns the protocol version that {@code peer} has reported; {@link SenderInfo#UNKNOWN_VERSION} if none. */
+    /** Returns the protocol version that {@code peer} has reported; {@link SenderGroupAndVersion#UNKNOWN_VERSION} if none. */
     int versionOf(NodeId peer) {
-        return senders.getOrDefault(peer, SenderInfo.SILENT).version();
+        return senders.getOrDefault(peer, SenderGroupAndVersion.SILENT).version();
     }
 
     /** Returns the group identity that {@code peer} has reported, if any. */
     Optional<GroupIdentity> groupOf(NodeId peer) {
-        return senders.getOrDefault(peer, SenderInfo.UNAWARE).group();
+        return senders.getOrDefault(peer, SenderGroupAndVersion.UNAWARE).group();
     }
 }

@@ -26,7 +26,7 @@ final class Peers {
     private final ForeignGroupFilter groupFilter;
     private final PeerIncarnations storages;
     private final LogView log;
-    private final ForeignNodes foreignNodes;
+    private final GroupNameConflictTracker foreignNodes;
     private final long expiryNanos;
 
     /** The group of the first leader that a node without an identity has followed. It must not mix the logs or terms of two groups. */
@@ -41,7 +41,7 @@ final class Peers {
         long maxTimeoutNanos = setup.settings().electionTimeoutMax().toNanos();
         this.expiryNanos = EXPIRY_TIMEOUTS * maxTimeoutNanos;
         this.groupFilter = new ForeignGroupFilter();
-        this.foreignNodes = new ForeignNodes(expiryNanos);
+        this.foreignNodes = new GroupNameConflictTracker(expiryNanos);
         // A node with nothing else to send sends a hello on each election timeout.
         this.storages =
                 new PeerIncarnations(record, ownStart, setup.random()::nextLong, groupFilter, 2 * maxTimeoutNanos);
@@ -54,7 +54,7 @@ final class Peers {
     /** Sends a message, without any guarantee of delivery. */
     void send(Outbound outbound) {
         setup.observer().onSent(outbound.to(), outbound.message());
-        SenderInfo senderInfo = groupFilter
+        SenderGroupAndVersion senderInfo = groupFilter
                 .senderInfoFor(outbound.to(), group())
                 .withVersion(setup.settings().version());
         setup.transport()
@@ -86,7 +86,7 @@ final class Peers {
     }
 
     private static boolean hasNoIdentity(PeerEnvelope envelope) {
-        return envelope.senderInfo().kind() == SenderInfo.Kind.TOLD
+        return envelope.senderInfo().kind() == SenderGroupAndVersion.Kind.TOLD
                 && envelope.senderInfo().group().isEmpty();
     }
 
@@ -124,7 +124,7 @@ final class Peers {
                                 + " messages are ignored. Was a backup restored on some nodes only, or is data left from an"
                                 + " earlier cluster? See docs/operate/runbook.md.",
                         envelope.message().from(),
-                        ForeignNodes.addressOf(envelope),
+                        GroupNameConflictTracker.addressOf(envelope),
                         setup.group(),
                         other.get(),
                         setup.self(),
@@ -135,7 +135,7 @@ final class Peers {
     /**
      * Sends a notice to each foreign node that is still running.
      *
-     * @param weight of this node's group, see {@link ForeignNodes}
+     * @param weight of this node's group, see {@link GroupNameConflictTracker}
      * @return whether there is any
      */
     boolean notifyForeignNodes(int weight) {
@@ -145,15 +145,15 @@ final class Peers {
     }
 
     private void sendNotice(NodeId to, String address, int weight) {
-        setup.transport().sendTo(to, address, notice(weight, SenderInfo.declaring(group())));
+        setup.transport().sendTo(to, address, notice(weight, SenderGroupAndVersion.declaring(group())));
     }
 
-    private PeerEnvelope notice(int weight, SenderInfo senderInfo) {
+    private PeerEnvelope notice(int weight, SenderGroupAndVersion senderInfo) {
         return new PeerEnvelope(
                 setup.group(),
                 storages.ownStart(),
                 setup.contact(),
-                ForeignNodes.notice(setup.self(), storages.ownStart(), weight),
+                GroupNameConflictTracker.notice(setup.self(), storages.ownStart(), weight),
                 senderInfo.withVersion(setup.settings().version()));
     }
 
@@ -162,18 +162,19 @@ final class Peers {
      * too.
      */
     void discover() {
-        setup.transport().discover(notice(0, SenderInfo.SILENT));
+        setup.transport().discover(notice(0, SenderGroupAndVersion.SILENT));
     }
 
     /** Returns whether {@code envelope} is from {@link #discover}. */
     static boolean isDiscovery(PeerEnvelope envelope) {
-        return ForeignNodes.isNotice(envelope) && envelope.senderInfo().kind() == SenderInfo.Kind.SILENT;
+        return GroupNameConflictTracker.isNotice(envelope)
+                && envelope.senderInfo().kind() == SenderGroupAndVersion.Kind.SILENT;
     }
 
     /** Replies to {@link #discover} with the identity of this node's group, if it has one. */
     void onDiscovery(PeerEnvelope query, int weight) {
         if (group().isPresent()) {
-            sendNotice(query.message().from(), ForeignNodes.addressOf(query), weight);
+            sendNotice(query.message().from(), GroupNameConflictTracker.addressOf(query), weight);
         }
     }
 

@@ -31,11 +31,11 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * @param senderInfo the sender's group identity and protocol version, since several groups may have the same name
      */
     record PeerEnvelope(
-            GroupId group, NodeIncarnation start, String contact, PeerMessage message, SenderInfo senderInfo)
+            GroupId group, NodeIncarnation start, String contact, PeerMessage message, SenderGroupAndVersion senderInfo)
             implements RaftInput, DeadLetterSuppression {
         /** Creates an envelope as release 0.1 sends it. */
         public PeerEnvelope(GroupId group, NodeIncarnation start, String contact, PeerMessage message) {
-            this(group, start, contact, message, SenderInfo.UNAWARE);
+            this(group, start, contact, message, SenderGroupAndVersion.UNAWARE);
         }
     }
 
@@ -61,7 +61,7 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     /**
      * Requests a confirmation that this node is still the leader of {@code term}. Ignored if it is not.
      *
-     * @param ticket returned in {@link RaftNotice.ReadsReady}
+     * @param ticket returned in {@link StateMachineNotification.ReadsReady}
      */
     record ConfirmReads(long term, long ticket, boolean byLease) implements RaftInput {
         /** Requests a confirmation by a quorum, not by a lease. */
@@ -84,8 +84,8 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * Acknowledges {@link RaftNotice.TransferBegun}: nothing more is proposed in {@code term} until
-     * {@link RaftNotice.TransferAbandoned}.
+     * Acknowledges {@link StateMachineNotification.TransferBegun}: nothing more is proposed in {@code term} until
+     * {@link StateMachineNotification.TransferAbandoned}.
      */
     record ProposalsHeld(long term) implements RaftInput {}
 
@@ -136,16 +136,16 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
 
     /**
      * A snapshot of the state machine after the committed entry at {@code index}; it may still be being serialized. The
-     * reply is {@link RaftNotice.SnapshotEnded}.
+     * reply is {@link StateMachineNotification.SnapshotEnded}.
      */
     record SnapshotTaken(long index, SnapshotDraft draft) implements RaftInput {}
 
-    /** Requests the description of the current snapshot. The reply is {@link RaftNotice.SnapshotInUse}. */
+    /** Requests the description of the current snapshot. The reply is {@link StateMachineNotification.SnapshotInUse}. */
     record GetSnapshot() implements RaftInput {}
 
     /**
      * Requests that this node's diverged state be replaced with {@code snapshot} and the entries after it. The reply,
-     * if any, is {@link RaftNotice.StateReplaced}.
+     * if any, is {@link StateMachineNotification.StateReplaced}.
      *
      * @param source a node that has this snapshot
      */

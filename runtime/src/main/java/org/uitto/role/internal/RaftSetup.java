@@ -31,7 +31,7 @@ public record RaftSetup(
         Configuration configuration,
         RaftSettings settings,
         PeerTransport transport,
-        ActorRef<RaftNotice> stateMachine,
+        ActorRef<StateMachineNotification> stateMachine,
         LongSupplier clock,
         RandomGenerator random,
         RoleObserver observer,

@@ -21,7 +21,7 @@ import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogNotice;
 import org.uitto.log.store.LogNotice.LogFailed;
@@ -41,7 +41,7 @@ import org.uitto.role.internal.RaftInput.LogChanged;
 import org.uitto.role.internal.RaftInput.SnapshotChanged;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.TransferReply;
-import org.uitto.role.internal.RaftNotice.SnapshotRestored;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 
 /**
  * The phase in which a replica recovers its log and snapshot from disk. Followed by {@link FollowerBehavior} or
@@ -148,7 +148,7 @@ final class Recovering extends AbstractBehavior<RaftInput> {
         StorageRecord renamed = log.storage().withNewStorageId(storageId);
         NodeIncarnation start = new NodeIncarnation(
                 storageId, log.start().incarnation(), log.start().nonce());
-        recovered = new Recovered(new LogWindow(), log.saved(), renamed, start);
+        recovered = new Recovered(new InMemoryLog(), log.saved(), renamed, start);
         logStore.tell(
                 new LogStore.Write(1, List.of(new LogDiscarded(), new StorageSaved(renamed))),
                 Adapter.toClassic(getContext().getSelf()));
@@ -167,9 +167,9 @@ final class Recovering extends AbstractBehavior<RaftInput> {
     }
 
     private Behavior<RaftInput> start(Recovered log, Optional<Loaded> snapshot) {
-        Optional<OutdatedException> outdated = log.log()
+        Optional<UnsupportedProtocolVersionException> outdated = log.log()
                 .configurationAt(Long.MAX_VALUE)
-                .flatMap(configuration -> OutdatedException.of(setup, configuration));
+                .flatMap(configuration -> UnsupportedProtocolVersionException.of(setup, configuration));
         if (outdated.isPresent()) {
             return refuse(outdated.get().reason(), outdated.get());
         }
@@ -183,7 +183,8 @@ final class Recovering extends AbstractBehavior<RaftInput> {
         setup.observer().onStarted(initial, log.log());
         snapshot.ifPresent(loaded ->
                 setup.stateMachine().tell(new SnapshotRestored(loaded.snapshot().position(), loaded.bytes())));
-        setup.stateMachine().tell(new RaftNotice.LogRecovered(log.log().last()));
+        setup.stateMachine()
+                .tell(new StateMachineNotification.LogRecovered(log.log().last()));
         return node.start(initial);
     }
 
@@ -198,7 +199,7 @@ final class Recovering extends AbstractBehavior<RaftInput> {
                 .log(getContext().getLog())
                 .error("Node {} cannot start its replica of group {}: {}", setup.self(), setup.group(), reason, cause);
         setup.observer().onRefused(reason, cause);
-        setup.stateMachine().tell(new RaftNotice.ParticipationEnded(reason));
+        setup.stateMachine().tell(new StateMachineNotification.ParticipationEnded(reason));
         return Halted.behavior(StatusReport.withoutLog(setup, GroupStatus.Role.HALTED, Optional.of(reason)));
     }
 

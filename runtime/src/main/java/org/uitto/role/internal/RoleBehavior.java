@@ -188,7 +188,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             onPeerRestarted(message.from(), start == SenderIncarnation.NEW_STORAGE);
         }
         if ((isFirst || hasRestarted) && state instanceof RoleState.Leader) {
-            node.setup.stateMachine().tell(new RaftNotice.PeerStarted());
+            node.setup.stateMachine().tell(new StateMachineNotification.PeerStarted());
         }
         return isLateReply(message) ? this : decide(rules -> rules.onMessage(message));
     }
@@ -213,7 +213,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return this;
     }
 
-    /** See {@link ForeignNodes}. */
+    /** See {@link GroupNameConflictTracker}. */
     private int weight() {
         return state.leader().isPresent() ? node.view().configuration().voters().size() : 0;
     }
@@ -237,7 +237,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     private Behavior<RaftInput> onSnapshot(SnapshotChanged changed) {
-        Snapshots snapshots = node.snapshots();
+        SnapshotCoordinator snapshots = node.snapshots();
         if (changed.notice() instanceof Saved saved) {
             Behavior<RaftInput> next = decide(rules -> rules.onSnapshotSaved(saved.snapshot()));
             snapshots.complete(saved);
@@ -304,7 +304,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     final Behavior<RaftInput> orHalt(Supplier<Behavior<RaftInput>> deciding) {
         try {
             return deciding.get();
-        } catch (OutdatedException e) {
+        } catch (UnsupportedProtocolVersionException e) {
             return node.halt(state, e.reason(), e);
         } catch (RuntimeException e) {
             return node.halt(state, "a rule failed: " + e.getMessage(), e);

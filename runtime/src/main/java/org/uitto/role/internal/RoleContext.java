@@ -20,7 +20,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.LogMutation;
 import org.uitto.log.NodeId;
 import org.uitto.log.StoredSnapshot;
-import org.uitto.log.internal.LogWindow;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.log.store.LogStore;
@@ -29,8 +29,8 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.ElectionTimerFired;
 import org.uitto.role.internal.RaftInput.Entries;
 import org.uitto.role.internal.RaftInput.GetEntries;
-import org.uitto.role.internal.RaftNotice.LeaderChanged;
-import org.uitto.role.internal.RaftNotice.ParticipationEnded;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
 
 /**
  * The state that all roles of one replica share: the log and the connections to the disk, the peers and the state
@@ -43,11 +43,11 @@ final class RoleContext {
     private final ActorRef logStore;
     private final ActorRef snapshotStorage;
     private final Peers peers;
-    private final LogWindow log;
+    private final InMemoryLog log;
     private final NodeView view;
-    private final ReplicaWriter writes;
+    private final RaftLogWriter writes;
     private final Outbox outbox;
-    private final Snapshots snapshots;
+    private final SnapshotCoordinator snapshots;
     private final ElectionTimeout electionTimeout;
     private final PauseDetector pauseDetector;
     private final TransitionEventHandler eventHandler;
@@ -76,9 +76,9 @@ final class RoleContext {
                 setup.settings().limits(),
                 setup.clock().getAsLong(),
                 setup.isHistoryCopied());
-        this.writes = new ReplicaWriter(log, peers.storages(), new WriteDispatcher());
+        this.writes = new RaftLogWriter(log, peers.storages(), new WriteDispatcher());
         this.outbox = new Outbox(peers::send);
-        this.snapshots = new Snapshots(setup, this::logger, snapshotStorage, log);
+        this.snapshots = new SnapshotCoordinator(setup, this::logger, snapshotStorage, log);
         this.electionTimeout = new ElectionTimeout(
                 setup.settings().electionTimeoutMin(),
                 setup.settings().electionTimeoutMax(),
@@ -105,7 +105,7 @@ final class RoleContext {
     }
 
     /** Passes writes on to the log store, the transport and the snapshot storage. */
-    private final class WriteDispatcher implements ReplicaWriter.Listener {
+    private final class WriteDispatcher implements RaftLogWriter.Listener {
         @Override
         public void persist(long writeNumber, List<LogMutation> mutations) {
             logStore.tell(new LogStore.Write(writeNumber, mutations), Adapter.toClassic(actor.getSelf()));
@@ -146,7 +146,7 @@ final class RoleContext {
         return peers.storages();
     }
 
-    Snapshots snapshots() {
+    SnapshotCoordinator snapshots() {
         return snapshots;
     }
 
@@ -199,13 +199,13 @@ final class RoleContext {
     /**
      * Passes the newest configuration to the transport, whether it is committed or not (paper §6).
      *
-     * @throws OutdatedException if this node does not support its version; it has not been sent to the disk yet
+     * @throws UnsupportedProtocolVersionException if this node does not support its version; it has not been sent to the disk yet
      */
     private void publishConfiguration() {
         if (log.configurationIndex() != publishedConfigurationIndex) {
             publishedConfigurationIndex = log.configurationIndex();
             Configuration configuration = view.configuration();
-            OutdatedException.of(setup, configuration).ifPresent(outdated -> {
+            UnsupportedProtocolVersionException.of(setup, configuration).ifPresent(outdated -> {
                 throw outdated;
             });
             setup.transport().onConfiguration(configuration);

@@ -10,8 +10,8 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StoredSnapshot;
+import org.uitto.log.internal.InMemoryLog;
 import org.uitto.log.internal.LogView;
-import org.uitto.log.internal.LogWindow;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
@@ -46,7 +46,7 @@ final class StatusReport {
                 setup.settings().version());
     }
 
-    static LogStatus ofLog(LogWindow log, long commitIndex, long durableIndex) {
+    static LogStatus ofLog(InMemoryLog log, long commitIndex, long durableIndex) {
         return new LogStatus(
                 log.base(),
                 log.last(),

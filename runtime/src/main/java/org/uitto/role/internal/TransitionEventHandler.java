@@ -19,19 +19,19 @@ import org.uitto.core.Consequence.SnapshotNeeded;
 import org.uitto.core.Consequence.Woken;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.SnapshotStorage;
-import org.uitto.role.internal.RaftNotice.Committed;
-import org.uitto.role.internal.RaftNotice.LeaderChanged;
-import org.uitto.role.internal.RaftNotice.LeadershipGained;
-import org.uitto.role.internal.RaftNotice.ReadsReady;
-import org.uitto.role.internal.RaftNotice.TransferAbandoned;
-import org.uitto.role.internal.RaftNotice.TransferBegun;
+import org.uitto.role.internal.StateMachineNotification.Committed;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification.ReadsReady;
+import org.uitto.role.internal.StateMachineNotification.TransferAbandoned;
+import org.uitto.role.internal.StateMachineNotification.TransferBegun;
 
 /** Handles the {@linkplain Consequence events} of a transition. */
 final class TransitionEventHandler implements Consequence.Handler {
     private final RoleContext node;
     private final RaftSetup setup;
     private final ElectionTimeout electionTimeout;
-    private final ActorRef<RaftNotice> stateMachine;
+    private final ActorRef<StateMachineNotification> stateMachine;
     private final LogView log;
 
     TransitionEventHandler(RoleContext node, ElectionTimeout electionTimeout) {

@@ -32,25 +32,26 @@ class FencingTest {
     }
 
     /** Returns the identity with which a node that has {@code record} replies to b, the leader of another group. */
-    private static SenderInfo replyToB(StorageRecord record) {
+    private static SenderGroupAndVersion replyToB(StorageRecord record) {
         try (NodeFixture bench = new NodeFixture(A, B, C)) {
             bench.journal.stored(
                     LogStore.persistenceId(GROUP, A, 1), List.of(new LogMutations(List.of(new StorageSaved(record)))));
             bench.start().recovered().receive(heartbeat(B, 1), THEIRS);
             bench.status();
-            return bench.lastSenderInfo.getOrDefault(B, SenderInfo.SILENT);
+            return bench.lastSenderInfo.getOrDefault(B, SenderGroupAndVersion.SILENT);
         }
     }
 
     @Test
     void aRestoredNodeDoesNotTellTheClusterOfItsBackupToHalt() {
-        assertEquals(SenderInfo.declaring(Optional.of(OURS)), replyToB(RECORD.withLost(List.of(storageOf(B)))));
+        assertEquals(
+                SenderGroupAndVersion.declaring(Optional.of(OURS)), replyToB(RECORD.withLost(List.of(storageOf(B)))));
     }
 
     @Test
     void aRecoveredNodeTellsALostNodeToHalt() {
         assertEquals(
-                SenderInfo.declaring(Optional.of(GroupIdentity.fencing(storageOf(B)))),
+                SenderGroupAndVersion.declaring(Optional.of(GroupIdentity.fencing(storageOf(B)))),
                 replyToB(RECORD.withFenced(List.of(storageOf(B)))));
     }
 

@@ -27,7 +27,7 @@ class ForeignGroupFilterTest {
 
     private final ForeignGroupFilter filter = new ForeignGroupFilter();
 
-    private Origin originOf(PeerMessage message, SenderInfo senderInfo) {
+    private Origin originOf(PeerMessage message, SenderGroupAndVersion senderInfo) {
         return filter.originOf(new PeerEnvelope(new GroupId("one"), START, "host:7", message, senderInfo), OURS);
     }
 
@@ -37,30 +37,31 @@ class ForeignGroupFilterTest {
 
     @Test
     void distinguishesPeersFromForeignNodes() {
-        assertEquals(Origin.PEER, originOf(heartbeatFrom(B), SenderInfo.declaring(OURS)));
+        assertEquals(Origin.PEER, originOf(heartbeatFrom(B), SenderGroupAndVersion.declaring(OURS)));
         assertEquals(
                 Origin.PEER,
-                originOf(heartbeatFrom(B), SenderInfo.declaring(Optional.empty())),
+                originOf(heartbeatFrom(B), SenderGroupAndVersion.declaring(Optional.empty())),
                 "it has yet to learn it");
-        assertEquals(Origin.PEER, originOf(heartbeatFrom(B), SenderInfo.UNAWARE), "version 0.1 knows only names");
-        assertEquals(Origin.FOREIGN, originOf(heartbeatFrom(B), SenderInfo.declaring(THEIRS)));
+        assertEquals(
+                Origin.PEER, originOf(heartbeatFrom(B), SenderGroupAndVersion.UNAWARE), "version 0.1 knows only names");
+        assertEquals(Origin.FOREIGN, originOf(heartbeatFrom(B), SenderGroupAndVersion.declaring(THEIRS)));
     }
 
     @Test
     void acceptsOnlyAHelloFromAnUndeclaredSender() {
-        assertEquals(Origin.UNDECLARED, originOf(heartbeatFrom(B), SenderInfo.SILENT));
-        assertEquals(Origin.PEER, originOf(new Hello(1, B, START), SenderInfo.SILENT));
+        assertEquals(Origin.UNDECLARED, originOf(heartbeatFrom(B), SenderGroupAndVersion.SILENT));
+        assertEquals(Origin.PEER, originOf(new Hello(1, B, START), SenderGroupAndVersion.SILENT));
     }
 
     @Test
     void declaresItsGroupOnlyToPeersThatSupportIt() {
-        assertEquals(SenderInfo.SILENT, filter.senderInfoFor(B, OURS));
-        originOf(heartbeatFrom(B), SenderInfo.UNAWARE);
-        assertEquals(SenderInfo.SILENT, filter.senderInfoFor(B, OURS));
-        originOf(new Hello(1, B, START), SenderInfo.SILENT);
-        assertEquals(SenderInfo.declaring(OURS), filter.senderInfoFor(B, OURS));
-        originOf(heartbeatFrom(B), SenderInfo.UNAWARE);
-        assertEquals(SenderInfo.SILENT, filter.senderInfoFor(B, OURS), "it was downgraded to version 0.1");
+        assertEquals(SenderGroupAndVersion.SILENT, filter.senderInfoFor(B, OURS));
+        originOf(heartbeatFrom(B), SenderGroupAndVersion.UNAWARE);
+        assertEquals(SenderGroupAndVersion.SILENT, filter.senderInfoFor(B, OURS));
+        originOf(new Hello(1, B, START), SenderGroupAndVersion.SILENT);
+        assertEquals(SenderGroupAndVersion.declaring(OURS), filter.senderInfoFor(B, OURS));
+        originOf(heartbeatFrom(B), SenderGroupAndVersion.UNAWARE);
+        assertEquals(SenderGroupAndVersion.SILENT, filter.senderInfoFor(B, OURS), "it was downgraded to version 0.1");
     }
 
     @Test
@@ -78,7 +79,11 @@ class ForeignGroupFilterTest {
     private boolean isFromSuccessor(Optional<GroupIdentity> declared, Optional<GroupIdentity> known) {
         return filter.isFromSuccessor(
                 new PeerEnvelope(
-                        new GroupId("one"), START, "host:7", new Hello(1, C, START), SenderInfo.declaring(declared)),
+                        new GroupId("one"),
+                        START,
+                        "host:7",
+                        new Hello(1, C, START),
+                        SenderGroupAndVersion.declaring(declared)),
                 known,
                 LOST);
     }
@@ -88,30 +93,31 @@ class ForeignGroupFilterTest {
         Optional<GroupIdentity> successor = Optional.of(OURS.get().successor(77));
         Hello hello = new Hello(1, B, START);
 
-        assertTrue(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.declaring(OURS)), successor));
-        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.declaring(OURS)), OURS));
-        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.SILENT), successor));
-        assertEquals(Origin.UNDECLARED, ForeignGroupFilter.originOfLostNode(from(hello, SenderInfo.SILENT)));
+        assertTrue(ForeignGroupFilter.isFromPredecessor(from(hello, SenderGroupAndVersion.declaring(OURS)), successor));
+        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderGroupAndVersion.declaring(OURS)), OURS));
+        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderGroupAndVersion.SILENT), successor));
+        assertEquals(Origin.UNDECLARED, ForeignGroupFilter.originOfLostNode(from(hello, SenderGroupAndVersion.SILENT)));
         assertEquals(
                 Origin.FOREIGN,
-                ForeignGroupFilter.originOfLostNode(from(hello, SenderInfo.UNAWARE)),
+                ForeignGroupFilter.originOfLostNode(from(hello, SenderGroupAndVersion.UNAWARE)),
                 "it would reply with hellos forever");
         assertEquals(
-                Origin.UNDECLARED, ForeignGroupFilter.originOfLostNode(from(heartbeatFrom(B), SenderInfo.UNAWARE)));
+                Origin.UNDECLARED,
+                ForeignGroupFilter.originOfLostNode(from(heartbeatFrom(B), SenderGroupAndVersion.UNAWARE)));
     }
 
-    private static PeerEnvelope from(PeerMessage message, SenderInfo senderInfo) {
+    private static PeerEnvelope from(PeerMessage message, SenderGroupAndVersion senderInfo) {
         return new PeerEnvelope(new GroupId("one"), START, "host:7", message, senderInfo);
     }
 
     @Test
     void lostNodeWithoutAGroupIsFencedByItsStorageId() {
-        originOf(new Hello(1, B, START), SenderInfo.SILENT);
+        originOf(new Hello(1, B, START), SenderGroupAndVersion.SILENT);
         filter.recordStorage(B, LOST, true);
-        SenderInfo declared = filter.senderInfoFor(B, OURS);
+        SenderGroupAndVersion declared = filter.senderInfoFor(B, OURS);
 
         assertTrue(isFromSuccessor(declared.group(), Optional.empty()));
         filter.recordStorage(B, START.storage(), false);
-        assertEquals(SenderInfo.declaring(OURS), filter.senderInfoFor(B, OURS), "it has other data now");
+        assertEquals(SenderGroupAndVersion.declaring(OURS), filter.senderInfoFor(B, OURS), "it has other data now");
     }
 }

@@ -68,12 +68,12 @@ final class NodeFixture implements AutoCloseable {
     final ManualScheduler time;
     final TestProbe<Sent> peers;
     final TestProbe<Sent> hellos;
-    final TestProbe<RaftNotice> stateMachine;
+    final TestProbe<StateMachineNotification> stateMachine;
     final TestProbe<QuiescenceNotice> quiescenceNotices;
     final AtomicReference<String> halted = new AtomicReference<>("");
 
     /** The group that the node named in its last message to each peer. */
-    final Map<NodeId, SenderInfo> lastSenderInfo = new ConcurrentHashMap<>();
+    final Map<NodeId, SenderGroupAndVersion> lastSenderInfo = new ConcurrentHashMap<>();
 
     private final List<NodeId> voters;
     private final AtomicLong nowNanos = new AtomicLong();
@@ -151,8 +151,8 @@ final class NodeFixture implements AutoCloseable {
                         // No peer of this bench has or wants a snapshot.
                     }
                 },
-                kit.spawn(Behaviors.<RaftNotice>receiveMessage(notice -> {
-                    if (!(notice instanceof RaftNotice.PeerStarted)) { // DivergentSnapshotTest covers it.
+                kit.spawn(Behaviors.<StateMachineNotification>receiveMessage(notice -> {
+                    if (!(notice instanceof StateMachineNotification.PeerStarted)) { // DivergentSnapshotTest covers it.
                         stateMachine.getRef().tell(notice);
                     }
                     return Behaviors.same();
@@ -186,7 +186,7 @@ final class NodeFixture implements AutoCloseable {
     }
 
     NodeFixture recovered() {
-        stateMachine.expectMessageClass(RaftNotice.LogRecovered.class, TIMEOUT);
+        stateMachine.expectMessageClass(StateMachineNotification.LogRecovered.class, TIMEOUT);
         return this;
     }
 
@@ -210,7 +210,7 @@ final class NodeFixture implements AutoCloseable {
     /** Delivers {@code message} from a node of {@code group}. */
     void receive(PeerMessage message, GroupIdentity group) {
         node.tell(new PeerEnvelope(
-                GROUP, startOf(message.from(), 1), "", message, SenderInfo.declaring(Optional.of(group))));
+                GROUP, startOf(message.from(), 1), "", message, SenderGroupAndVersion.declaring(Optional.of(group))));
     }
 
     /** Returns the node's status after it has handled all earlier messages. */

@@ -39,12 +39,12 @@ import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.Propose;
 import org.uitto.role.internal.RaftInput.StateMachineFailed;
-import org.uitto.role.internal.RaftNotice.Committed;
-import org.uitto.role.internal.RaftNotice.LeaderChanged;
-import org.uitto.role.internal.RaftNotice.LeadershipGained;
-import org.uitto.role.internal.RaftNotice.ParticipationEnded;
-import org.uitto.role.internal.RaftNotice.ReadsReady;
 import org.uitto.role.internal.ScriptedJournal.Treatment;
+import org.uitto.role.internal.StateMachineNotification.Committed;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
+import org.uitto.role.internal.StateMachineNotification.ReadsReady;
 
 /**
  * Tests what the role behaviors add to the rules: persisting before sending, dropping stale messages, and halting on

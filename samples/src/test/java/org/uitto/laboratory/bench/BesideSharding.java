@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.tools.server.LoopbackPorts;
@@ -116,7 +116,8 @@ final class BesideSharding implements AutoCloseable {
     /** Writes to random entities and returns a summary of throughput and latency. */
     private String run(int entities, Duration duration) throws Exception {
         Latencies<Long> answers = new Latencies<>();
-        ClosedLoop<Object, Long> loop = new ClosedLoop<>(client, () -> write(entities), answers);
+        ClosedLoopLoadGenerator<Object, Long> loop =
+                new ClosedLoopLoadGenerator<>(client, () -> write(entities), answers);
         loop.start(IN_FLIGHT);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         answers.closed = true;

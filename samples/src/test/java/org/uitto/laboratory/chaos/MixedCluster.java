@@ -21,13 +21,13 @@ final class MixedCluster implements AutoCloseable {
 
     private final long startNanos = System.nanoTime();
     final LocalCluster nodes;
-    final Load load;
+    final WorkloadClientThreads load;
     final ClusterObserver observer;
 
     /** Starts observing {@code nodes}, which must already be running. */
     MixedCluster(LocalCluster nodes) {
         this.nodes = nodes;
-        this.load = new Load(nodes.clientConfig(), startNanos);
+        this.load = new WorkloadClientThreads(nodes.clientConfig(), startNanos);
         this.observer = new ClusterObserver(nodes, load.system(), startNanos);
     }
 
@@ -106,10 +106,10 @@ final class MixedCluster implements AutoCloseable {
         await(() -> observer.isHealthy() && observer.haveAppliedTheSame(), "all replicas have the same applied index");
         load.readAllKeys();
         OptionalLong counter = load.readCounter();
-        for (Check check : List.of(
-                Checks.linearizable(load.storeOperations()),
-                Checks.noAcknowledgedWriteIsLost(load.storeOperations()),
-                Checks.counterIsExact(load.counterOperations(), counter))) {
+        for (PropertyCheckResult check : List.of(
+                HistoryPropertyChecks.linearizable(load.storeOperations()),
+                HistoryPropertyChecks.noAcknowledgedWriteIsLost(load.storeOperations()),
+                HistoryPropertyChecks.counterIsExact(load.counterOperations(), counter))) {
             assertTrue(check.isOk(), () -> check + "\n" + nodes.lastOutput());
             System.out.println("Two versions: " + check);
         }

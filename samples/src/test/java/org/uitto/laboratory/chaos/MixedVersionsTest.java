@@ -97,13 +97,13 @@ class MixedVersionsTest {
     /** A cluster in which each node runs one of two versions. */
     private final class Mix {
         private final MixedCluster cluster;
-        private final GroupOperator operator;
+        private final MembershipChanger operator;
         private final String jar;
         private int mixes;
 
         Mix(MixedCluster cluster, String jar) {
             this.cluster = cluster;
-            this.operator = new GroupOperator(cluster.nodes, cluster.load.system(), cluster.observer);
+            this.operator = new MembershipChanger(cluster.nodes, cluster.load.system(), cluster.observer);
             this.jar = jar;
         }
 

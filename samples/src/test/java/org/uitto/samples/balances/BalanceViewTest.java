@@ -37,7 +37,7 @@ import org.uitto.entity.EntityEvent;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -105,10 +105,10 @@ class BalanceViewTest {
                 }
                 Teller teller = new Teller(client);
                 LongAdder completed = new LongAdder();
-                ClosedLoop<Object, Done> load = new ClosedLoop<>(
+                ClosedLoopLoadGenerator<Object, Done> load = new ClosedLoopLoadGenerator<>(
                         client,
                         () -> teller.transfer(randomAccount(), randomAccount(), 1),
-                        new ClosedLoop.Listener<>() {
+                        new ClosedLoopLoadGenerator.Listener<>() {
                             @Override
                             public void onReply(long sentNanos, Done reply) {
                                 completed.increment();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityEvent;
 import org.uitto.events.EventEnvelope;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -117,8 +117,8 @@ class ProjectionDelayTest {
                         "delay",
                         Props.empty());
 
-                ClosedLoop<Object, Long> load = new ClosedLoop<>(
-                        client, () -> deposit(ClusterSharding.get(client)), new ClosedLoop.Listener<>() {
+                ClosedLoopLoadGenerator<Object, Long> load = new ClosedLoopLoadGenerator<>(
+                        client, () -> deposit(ClusterSharding.get(client)), new ClosedLoopLoadGenerator.Listener<>() {
                             @Override
                             public void onReply(long sentNanos, Long reply) {}
 

@@ -68,8 +68,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.internal.CanonicalForm;
-import org.uitto.kryo.internal.LibraryType;
 import org.uitto.kryo.internal.RoundTripRules;
+import org.uitto.kryo.internal.ThirdPartyCollectionType;
 import scala.collection.IterableOnce;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.math.Ordering;
@@ -157,7 +157,10 @@ final class LibraryCollectionsTest {
                         ((Bean) copy(system, bean)).value)) {
                     String name = value.getClass().getName();
                     assertEquals(Optional.empty(), rules.loss(value, copy), name);
-                    assertEquals(LibraryType.of(value.getClass()), LibraryType.of(copy.getClass()), name);
+                    assertEquals(
+                            ThirdPartyCollectionType.of(value.getClass()),
+                            ThirdPartyCollectionType.of(copy.getClass()),
+                            name);
                     assertTrue(value.equals(copy) || value instanceof AmortizedPQueue, name);
                 }
             }
@@ -169,12 +172,16 @@ final class LibraryCollectionsTest {
         Set<Integer> covered = Stream.of(3, 40)
                 .flatMap(length -> values(length).stream())
                 .map(value -> Objects.requireNonNull(
-                                LibraryType.of(value.getClass()),
+                                ThirdPartyCollectionType.of(value.getClass()),
                                 value.getClass().getName())
                         .tag())
                 .collect(Collectors.toSet());
 
-        assertEquals(LibraryType.all().stream().map(LibraryType::tag).collect(Collectors.toSet()), covered);
+        assertEquals(
+                ThirdPartyCollectionType.all().stream()
+                        .map(ThirdPartyCollectionType::tag)
+                        .collect(Collectors.toSet()),
+                covered);
     }
 
     @Test

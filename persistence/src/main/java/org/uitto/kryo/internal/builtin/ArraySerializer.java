@@ -7,16 +7,16 @@ import com.esotericsoftware.kryo.io.Output;
 import java.lang.reflect.Array;
 import java.util.Arrays;
 import java.util.List;
-import org.uitto.kryo.internal.io.CountLimit;
+import org.uitto.kryo.internal.io.CollectionSizeCodec;
 
-/** Serializes an array of objects as an {@link ElementSequence}. */
+/** Serializes an array of objects as an {@link CollectionElementCodec}. */
 public final class ArraySerializer extends Serializer<Object[]> {
     private final Class<?> componentType;
-    private final ElementSequence elements;
+    private final CollectionElementCodec elements;
 
-    public ArraySerializer(Class<?> arrayType, CountLimit limits) {
+    public ArraySerializer(Class<?> arrayType, CollectionSizeCodec limits) {
         this.componentType = arrayType.getComponentType();
-        this.elements = new ElementSequence(limits);
+        this.elements = new CollectionElementCodec(limits);
     }
 
     @Override

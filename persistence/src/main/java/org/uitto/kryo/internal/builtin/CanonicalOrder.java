@@ -77,7 +77,7 @@ public final class CanonicalOrder {
                 entries.toArray(),
                 entry -> ((Map.Entry<?, ?>) entry).getKey(),
                 (entry, index) ->
-                        ElementSequence.writeElement(kryo, output, ((Map.Entry<?, ?>) entry).getValue(), index));
+                        CollectionElementCodec.writeElement(kryo, output, ((Map.Entry<?, ?>) entry).getValue(), index));
     }
 
     /** Writes the data that follows an element, such as the value of a key. */
@@ -95,7 +95,7 @@ public final class CanonicalOrder {
         } // Otherwise this is a command: its bytes are never compared, and its actor references may refer to
         // earlier ones.
         for (int i = 0; i < items.length; i++) {
-            ElementSequence.writeElement(kryo, output, key.apply(items[i]), i);
+            CollectionElementCodec.writeElement(kryo, output, key.apply(items[i]), i);
             suffix.write(items[i], i);
         }
     }
@@ -125,7 +125,7 @@ public final class CanonicalOrder {
         SerializedElement[] written = new SerializedElement[items.length];
         for (int i = 0; i < items.length; i++) {
             int from = scratch.position();
-            ElementSequence.writeElement(kryo, scratch, key.apply(items[i]), i);
+            CollectionElementCodec.writeElement(kryo, scratch, key.apply(items[i]), i);
             written[i] = new SerializedElement(
                     items[i], prefix(scratch.getBuffer(), from, scratch.position()), from, scratch.position());
         }

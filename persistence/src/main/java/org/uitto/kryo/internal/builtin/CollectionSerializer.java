@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.uitto.kryo.internal.io.CountLimit;
+import org.uitto.kryo.internal.io.CollectionSizeCodec;
 
 /**
  * Serializes a collection as a sequence of elements: in iteration order if it is ordered, otherwise in
@@ -19,17 +19,17 @@ import org.uitto.kryo.internal.io.CountLimit;
  */
 public class CollectionSerializer<C extends Collection<?>> extends Serializer<C> {
     private final Function<List<Object>, ? extends C> factory;
-    private final ElementSequence elements;
+    private final CollectionElementCodec elements;
 
     /** @param factory creates the collection from its elements, in the order in which they were written */
-    public CollectionSerializer(CountLimit limits, Function<List<Object>, ? extends C> factory) {
-        this.elements = new ElementSequence(limits);
+    public CollectionSerializer(CollectionSizeCodec limits, Function<List<Object>, ? extends C> factory) {
+        this.elements = new CollectionElementCodec(limits);
         this.factory = factory;
     }
 
     /** Returns the serializer of a collection class that the application has registered. */
     public static CollectionSerializer<Collection<Object>> ofClass(
-            Class<? extends Collection<Object>> type, CountLimit limits) {
+            Class<? extends Collection<Object>> type, CollectionSizeCodec limits) {
         Supplier<Collection<Object>> constructor = NoArgConstructor.of(type);
         return new CollectionSerializer<>(limits, read -> {
             Collection<Object> collection = constructor.get();
@@ -38,7 +38,7 @@ public class CollectionSerializer<C extends Collection<?>> extends Serializer<C>
         }) {
             @Override
             public void write(Kryo kryo, Output output, Collection<Object> collection) {
-                ComparatorCheck.check(collection, constructor);
+                CustomComparatorRejector.check(collection, constructor);
                 super.write(kryo, output, collection);
             }
         };
@@ -61,10 +61,10 @@ public class CollectionSerializer<C extends Collection<?>> extends Serializer<C>
 
     /** Serializes a TreeSet: its comparator with its class, or null for the natural order, then its elements. */
     public static final class Sorted extends Serializer<SortedSet<Object>> {
-        private final ElementSequence elements;
+        private final CollectionElementCodec elements;
 
-        public Sorted(CountLimit limits) {
-            this.elements = new ElementSequence(limits);
+        public Sorted(CollectionSizeCodec limits) {
+            this.elements = new CollectionElementCodec(limits);
         }
 
         @Override

@@ -12,7 +12,7 @@ import java.io.OutputStream;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.io.CountLimit;
+import org.uitto.kryo.internal.io.CollectionSizeCodec;
 
 /**
  * The serializers of EnumSet and EnumMap: the id of the enum class, then the elements or entries as in other
@@ -24,10 +24,10 @@ public final class EnumCollectionSerializers {
 
     /** Serializes an EnumSet. */
     public static final class OfSet extends Serializer<EnumSet> {
-        private final ElementSequence elements;
+        private final CollectionElementCodec elements;
 
-        public OfSet(CountLimit limits) {
-            this.elements = new ElementSequence(limits);
+        public OfSet(CollectionSizeCodec limits) {
+            this.elements = new CollectionElementCodec(limits);
         }
 
         @Override
@@ -50,9 +50,9 @@ public final class EnumCollectionSerializers {
 
     /** Serializes an EnumMap. */
     public static final class OfMap extends Serializer<EnumMap> {
-        private final CountLimit limits;
+        private final CollectionSizeCodec limits;
 
-        public OfMap(CountLimit limits) {
+        public OfMap(CollectionSizeCodec limits) {
             this.limits = limits;
         }
 

@@ -31,7 +31,7 @@ public final class JdkSerializers {
         } else if (type == File.class) {
             return text(File::getPath, File::new);
         } else if (type == Pattern.class) {
-            return new InlineSerializer<Pattern>(
+            return new LeafValueSerializer<Pattern>(
                     (output, pattern) -> {
                         output.writeString(pattern.pattern());
                         output.writeVarInt(pattern.flags(), true);
@@ -50,8 +50,8 @@ public final class JdkSerializers {
         return null;
     }
 
-    private static <T> InlineSerializer<T> text(Function<T, String> toText, Function<String, T> ofText) {
-        return new InlineSerializer<>(
+    private static <T> LeafValueSerializer<T> text(Function<T, String> toText, Function<String, T> ofText) {
+        return new LeafValueSerializer<>(
                 (output, value) -> output.writeString(toText.apply(value)), input -> ofText.apply(read(input)));
     }
 

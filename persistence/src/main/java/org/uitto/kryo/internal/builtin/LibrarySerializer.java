@@ -11,30 +11,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.uitto.kryo.internal.ContainerView;
-import org.uitto.kryo.internal.LibraryType;
-import org.uitto.kryo.internal.io.CountLimit;
+import org.uitto.kryo.internal.CollectionContents;
+import org.uitto.kryo.internal.ThirdPartyCollectionType;
+import org.uitto.kryo.internal.io.CollectionSizeCodec;
 
 /**
- * Serializes every {@link LibraryType} under one built-in id: its tag, whether it is a map, its comparator with its class (null
+ * Serializes every {@link ThirdPartyCollectionType} under one built-in id: its tag, whether it is a map, its comparator with its class (null
  * for none), and then its items as {@link CollectionSerializer} or {@link MapSerializer} writes them.
  */
 public final class LibrarySerializer extends Serializer<Object> {
     public static final int ID = 84;
 
-    private static final Map<Integer, LibraryType> BY_TAG =
-            LibraryType.all().stream().collect(Collectors.toUnmodifiableMap(LibraryType::tag, type -> type));
+    private static final Map<Integer, ThirdPartyCollectionType> BY_TAG = ThirdPartyCollectionType.all().stream()
+            .collect(Collectors.toUnmodifiableMap(ThirdPartyCollectionType::tag, type -> type));
 
-    private final ElementSequence elements;
+    private final CollectionElementCodec elements;
 
-    public LibrarySerializer(CountLimit limits) {
-        this.elements = new ElementSequence(limits);
+    public LibrarySerializer(CollectionSizeCodec limits) {
+        this.elements = new CollectionElementCodec(limits);
     }
 
     @Override
     public void write(Kryo kryo, Output output, Object value) {
-        LibraryType type = Objects.requireNonNull(LibraryType.of(value.getClass()));
-        ContainerView contents = type.contents(value);
+        ThirdPartyCollectionType type = Objects.requireNonNull(ThirdPartyCollectionType.of(value.getClass()));
+        CollectionContents contents = type.contents(value);
         output.writeVarInt(type.tag(), true);
         output.writeBoolean(contents.isMap());
         kryo.writeClassAndObject(output, contents.comparator());
@@ -56,14 +56,14 @@ public final class LibrarySerializer extends Serializer<Object> {
     @Override
     public Object read(Kryo kryo, Input input, Class<?> registered) {
         int tag = input.readVarInt(true);
-        LibraryType type = BY_TAG.get(tag);
+        ThirdPartyCollectionType type = BY_TAG.get(tag);
         if (type == null || type.form().isMap() != input.readBoolean()) {
             throw new KryoException("Unknown type of library collection " + tag
                     + ": the data is corrupt or was written by a newer version of Uitto.");
         }
         Object comparator = kryo.readClassAndObject(input);
         List<Object> items = type.form().isMap() ? readEntries(kryo, input) : elements.read(kryo, input);
-        return type.factory().create(new LibraryType.Parts(kryo.getClassLoader(), comparator, items));
+        return type.factory().create(new ThirdPartyCollectionType.Parts(kryo.getClassLoader(), comparator, items));
     }
 
     private List<Object> readEntries(Kryo kryo, Input input) {

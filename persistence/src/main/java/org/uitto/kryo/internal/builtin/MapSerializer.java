@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.uitto.kryo.internal.io.CountLimit;
+import org.uitto.kryo.internal.io.CollectionSizeCodec;
 
 /**
  * Serializes a map: the number of entries, then each key and value with its class, in iteration order if the map is
@@ -21,14 +21,14 @@ import org.uitto.kryo.internal.io.CountLimit;
 public class MapSerializer extends Serializer<Map<Object, Object>> {
     private final Supplier<? extends Map<Object, Object>> factory;
     private final UnaryOperator<Map<Object, Object>> finisher;
-    private final CountLimit limits;
+    private final CollectionSizeCodec limits;
 
     /**
      * @param factory creates an empty map
      * @param finisher converts the filled map to the registered type
      */
     public MapSerializer(
-            CountLimit limits,
+            CollectionSizeCodec limits,
             Supplier<? extends Map<Object, Object>> factory,
             UnaryOperator<Map<Object, Object>> finisher) {
         this.limits = limits;
@@ -37,12 +37,12 @@ public class MapSerializer extends Serializer<Map<Object, Object>> {
     }
 
     /** Returns the serializer of a map class that the application has registered. */
-    public static MapSerializer ofClass(Class<? extends Map<Object, Object>> type, CountLimit limits) {
+    public static MapSerializer ofClass(Class<? extends Map<Object, Object>> type, CollectionSizeCodec limits) {
         Supplier<? extends Map<Object, Object>> constructor = NoArgConstructor.of(type);
         return new MapSerializer(limits, constructor, map -> map) {
             @Override
             public void write(Kryo kryo, Output output, Map<Object, Object> map) {
-                ComparatorCheck.check(map, constructor);
+                CustomComparatorRejector.check(map, constructor);
                 super.write(kryo, output, map);
             }
         };
@@ -65,22 +65,22 @@ public class MapSerializer extends Serializer<Map<Object, Object>> {
         return finisher.apply(map);
     }
 
-    static void writeEntries(Kryo kryo, Output output, Collection<?> entries, CountLimit limits) {
+    static void writeEntries(Kryo kryo, Output output, Collection<?> entries, CollectionSizeCodec limits) {
         limits.writeCount(output, entries.size());
         int index = 0;
         for (Object item : entries) {
             Map.Entry<?, ?> entry = (Map.Entry<?, ?>) item;
-            ElementSequence.writeElement(kryo, output, entry.getKey(), index);
-            ElementSequence.writeElement(kryo, output, entry.getValue(), index);
+            CollectionElementCodec.writeElement(kryo, output, entry.getKey(), index);
+            CollectionElementCodec.writeElement(kryo, output, entry.getValue(), index);
             index++;
         }
     }
 
-    static void readEntries(Kryo kryo, Input input, Map<Object, Object> map, CountLimit limits) {
+    static void readEntries(Kryo kryo, Input input, Map<Object, Object> map, CollectionSizeCodec limits) {
         int count = limits.readCount(input, 2);
         for (int i = 0; i < count; i++) {
-            Object key = ElementSequence.readElement(kryo, input, i);
-            map.put(key, ElementSequence.readElement(kryo, input, i));
+            Object key = CollectionElementCodec.readElement(kryo, input, i);
+            map.put(key, CollectionElementCodec.readElement(kryo, input, i));
             if (map.size() <= i) {
                 throw new KryoException("Two entries of a map have the same key after deserialization, " + key
                         + ", and one of them would be lost. Were two constants or fields merged, for example by @Formerly?"
@@ -91,9 +91,9 @@ public class MapSerializer extends Serializer<Map<Object, Object>> {
 
     /** Serializes a TreeMap: its comparator with its class, or null for the natural order, then its entries. */
     public static final class Sorted extends Serializer<SortedMap<Object, Object>> {
-        private final CountLimit limits;
+        private final CollectionSizeCodec limits;
 
-        public Sorted(CountLimit limits) {
+        public Sorted(CollectionSizeCodec limits) {
             this.limits = limits;
         }
 

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.ThirdPartyCollectionType;
 
 /** Maps classes to their ids and back. Immutable. */
 public final class RegistrationTable {
@@ -62,8 +62,8 @@ public final class RegistrationTable {
         if (org.apache.pekko.actor.ActorRef.class.isAssignableFrom(type)) {
             return org.apache.pekko.actor.ActorRef.class;
         }
-        if (LibraryType.of(type) != null) {
-            return LibraryType.class;
+        if (ThirdPartyCollectionType.of(type) != null) {
+            return ThirdPartyCollectionType.class;
         }
         if (EnumSet.class.isAssignableFrom(type)) {
             return EnumSet.class;

@@ -26,7 +26,7 @@ import org.uitto.backup.KeeperMessage.GetPiece;
 import org.uitto.backup.KeeperMessage.Piece;
 import org.uitto.backup.KeeperMessage.Question;
 import org.uitto.backup.internal.BackupLayout;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.MessageRoom;
 import org.uitto.log.GroupId;
@@ -126,9 +126,9 @@ public final class BackupSource extends AbstractBehavior<Question> {
 
     private Behavior<Question> onGetExtent(GetExtent request) {
         raft(request).ifPresent(raft -> {
-            CompletionStage<Object> status = Stages.direct(Patterns.askWithReplyTo(
+            CompletionStage<Object> status = CompletionStageConverter.direct(Patterns.askWithReplyTo(
                     raft, replyTo -> new RaftInput.GetStatus(Adapter.toTyped(replyTo)), REQUEST_TIMEOUT));
-            CompletionStage<Object> snapshot = Stages.direct(Patterns.askWithReplyTo(
+            CompletionStage<Object> snapshot = CompletionStageConverter.direct(Patterns.askWithReplyTo(
                     snapshots(request).orElseThrow(),
                     replyTo -> new SnapshotStorage.Describe(Adapter.toTyped(replyTo)),
                     REQUEST_TIMEOUT));

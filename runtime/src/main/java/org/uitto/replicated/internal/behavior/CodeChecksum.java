@@ -46,7 +46,7 @@ public final class CodeChecksum {
         if (emptyState != null) {
             all.add(emptyState.getClass());
         }
-        if (behavior instanceof HostingBehavior host) {
+        if (behavior instanceof NestedBehaviorHost host) {
             all.addAll(host.hostedClasses());
         }
         this.roots = List.copyOf(all);

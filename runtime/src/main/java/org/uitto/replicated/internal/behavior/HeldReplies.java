@@ -26,7 +26,7 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.copy.TypeLayout;
-import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /**
  * Turns {@code replyTo.tell(...)} in a command handler into a step of its effect, so that the message leaves only after the state that
@@ -146,29 +146,30 @@ final class HeldReplies {
     }
 
     /** Returns whether the step delivers a held message, and so calls no application code. */
-    static boolean isHeldMessage(Step<?> step) {
-        return (step instanceof Step.Reply<?> reply && reply.message() instanceof Delivery)
-                || (step instanceof Step.Run<?> run && run.callback() instanceof Delivery);
+    static boolean isHeldMessage(PostCommitSideEffect<?> step) {
+        return (step instanceof PostCommitSideEffect.Reply<?> reply && reply.message() instanceof Delivery)
+                || (step instanceof PostCommitSideEffect.Run<?> run && run.callback() instanceof Delivery);
     }
 
     /**
      * A single message to a target is treated as its reply. Several are all sent directly, because a reply through the
      * proxy could be overtaken.
      */
-    private static <State> List<Step<State>> stepsFor(List<HeldMessage> held, List<Step<State>> own) {
+    private static <State> List<PostCommitSideEffect<State>> stepsFor(
+            List<HeldMessage> held, List<PostCommitSideEffect<State>> own) {
         IdentityHashMap<ActorRef<Object>, Integer> counts = new IdentityHashMap<>();
         held.forEach(each -> counts.merge(each.target, 1, Integer::sum));
-        for (Step<State> step : own) {
-            if (step instanceof Step.Reply<State> reply) {
+        for (PostCommitSideEffect<State> step : own) {
+            if (step instanceof PostCommitSideEffect.Reply<State> reply) {
                 counts.merge(unwrap(reply.replyTo()), 1, Integer::sum);
             }
         }
-        List<Step<State>> steps = new ArrayList<>();
+        List<PostCommitSideEffect<State>> steps = new ArrayList<>();
         for (HeldMessage each : held) {
             steps.add(
                     counts.getOrDefault(each.target, 0) == 1
-                            ? new Step.Reply<State>(each.target, new Delivery<>(each))
-                            : new Step.Run<State>(new Delivery<>(each)));
+                            ? new PostCommitSideEffect.Reply<State>(each.target, new Delivery<>(each))
+                            : new PostCommitSideEffect.Run<State>(new Delivery<>(each)));
         }
         steps.addAll(own);
         return steps;

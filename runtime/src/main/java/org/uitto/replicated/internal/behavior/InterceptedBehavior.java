@@ -14,11 +14,11 @@ import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.role.internal.AgreedVersion;
+import org.uitto.role.internal.AgreedProtocolVersion;
 
 /** Wraps a replicated behavior and intercepts every call of its handlers. For tests. */
 public final class InterceptedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
-        implements HostingBehavior, LineageAware {
+        implements NestedBehaviorHost, LineageAware {
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final Interceptor<Command, Event, State> interceptor;
 
@@ -40,24 +40,24 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
 
     @Override
     public List<Class<?>> hostedClasses() {
-        return behavior instanceof HostingBehavior host ? host.hostedClasses() : List.of();
+        return behavior instanceof NestedBehaviorHost host ? host.hostedClasses() : List.of();
     }
 
     @Override
     public void useClock(LongSupplier clock) {
-        if (behavior instanceof HostingBehavior host) {
+        if (behavior instanceof NestedBehaviorHost host) {
             host.useClock(clock);
         }
     }
 
     @Override
     public Iterator<?> timerCorrections(Object state) {
-        return behavior instanceof HostingBehavior host ? host.timerCorrections(state) : Collections.emptyIterator();
+        return behavior instanceof NestedBehaviorHost host ? host.timerCorrections(state) : Collections.emptyIterator();
     }
 
     @Override
     public Optional<Failures> failures() {
-        return behavior instanceof HostingBehavior host ? host.failures() : Optional.empty();
+        return behavior instanceof NestedBehaviorHost host ? host.failures() : Optional.empty();
     }
 
     @Override
@@ -68,15 +68,15 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     }
 
     @Override
-    public void useVersion(AgreedVersion version) {
-        if (behavior instanceof HostingBehavior host) {
+    public void useVersion(AgreedProtocolVersion version) {
+        if (behavior instanceof NestedBehaviorHost host) {
             host.useVersion(version);
         }
     }
 
     @Override
     public void prefetch(Object state, List<?> upcoming) {
-        if (behavior instanceof HostingBehavior host) {
+        if (behavior instanceof NestedBehaviorHost host) {
             host.prefetch(state, upcoming);
         }
     }

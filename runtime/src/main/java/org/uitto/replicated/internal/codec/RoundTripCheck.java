@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.util.ByteString;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
+import org.uitto.kryo.internal.RoundTripCandidateFinder;
 import org.uitto.kryo.internal.RoundTripRules;
-import org.uitto.kryo.internal.UncheckedClassFinder;
 import org.uitto.kryo.internal.ValueSize;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
@@ -66,7 +66,7 @@ public final class RoundTripCheck {
     private final boolean isKryoOnly;
     private final LongSupplier clock;
     private final KryoCodec kryo;
-    private final UncheckedClassFinder sites;
+    private final RoundTripCandidateFinder sites;
     private final Set<String> unchecked;
     private final int maxObjects;
     private long creditNanos = MAX_CREDIT_NANOS;
@@ -86,7 +86,7 @@ public final class RoundTripCheck {
         this.isKryoOnly = isKryoOnly;
         this.clock = clock;
         this.kryo = KryoCodec.get(system);
-        this.sites = new UncheckedClassFinder(
+        this.sites = new RoundTripCandidateFinder(
                 kryo::hasCustomSerializer, kryo.limits().maxDepth());
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
         this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
@@ -174,9 +174,9 @@ public final class RoundTripCheck {
             }
             throw new RoundTripException(subject(whole) + " cannot be stored and read back: " + e.getMessage());
         } catch (Throwable thrown) { // The comparison calls equals, hashCode and accessors of the application.
-            throw new RoundTripException(
-                    subject(whole) + " cannot be used after it is read back: " + UserFailures.describe(thrown)
-                            + ". Check that its methods do not depend on a transient field or an enclosing object.");
+            throw new RoundTripException(subject(whole) + " cannot be used after it is read back: "
+                    + ApplicationExceptionPolicy.describe(thrown)
+                    + ". Check that its methods do not depend on a transient field or an enclosing object.");
         }
         throw new RoundTripException(subject(whole) + " would not be read back as it was: " + loss.get());
     }

@@ -25,7 +25,7 @@ public final class SchemaHistory {
     private long firstTerm;
 
     /** Adds the schemas of a term that has ended. */
-    public void add(TermSchemas ended) {
+    public void add(PerTermEventSchemas ended) {
         if (!ended.isComplete()) {
             firstTerm = ended.term() + 1;
         } else if (!ended.schemas().isEmpty()) {
@@ -39,7 +39,7 @@ public final class SchemaHistory {
     }
 
     /** Returns all known schemas by term, including {@code latest}. */
-    public Map<Long, ClassShapes> with(TermSchemas latest) {
+    public Map<Long, ClassShapes> with(PerTermEventSchemas latest) {
         Map<Long, ClassShapes> all = new HashMap<>(byTerm);
         all.put(latest.term(), latest.schemas());
         return Map.copyOf(all);
@@ -70,7 +70,7 @@ public final class SchemaHistory {
      * @param bytes the encoded history; empty if the snapshot has none
      * @param latest the schemas of the snapshot's last term
      */
-    public void restore(Optional<byte[]> bytes, TermSchemas latest, ValueCodec codec) {
+    public void restore(Optional<byte[]> bytes, PerTermEventSchemas latest, ValueCodec codec) {
         firstTerm = latest.isComplete() ? latest.term() : latest.term() + 1;
         if (bytes.isEmpty()) {
             return;

@@ -28,7 +28,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoSerializer;
@@ -158,7 +158,7 @@ public final class ValueCodec {
             Serializer serializer = serializerFor(value);
             return new WrittenBy(serializer.identifier(), Serializers.manifestFor(serializer, value));
         } catch (Throwable e) {
-            throw unwritable(value, UserFailures.contain(e));
+            throw unwritable(value, ApplicationExceptionPolicy.contain(e));
         }
     }
 
@@ -179,7 +179,7 @@ public final class ValueCodec {
             chunks.accept(ByteString.fromArrayUnsafe(toBinary(system, serializer, value)));
             return ClassShapes.NONE;
         } catch (Throwable e) {
-            throw unwritable(value, UserFailures.contain(e));
+            throw unwritable(value, ApplicationExceptionPolicy.contain(e));
         }
     }
 
@@ -207,7 +207,7 @@ public final class ValueCodec {
                     .deserialize(whole, writer.serializerId(), writer.manifest())
                     .get();
         } catch (Throwable e) {
-            throw unreadable(writer.serializerId(), writer.manifest(), UserFailures.contain(e));
+            throw unreadable(writer.serializerId(), writer.manifest(), ApplicationExceptionPolicy.contain(e));
         }
     }
 
@@ -295,7 +295,7 @@ public final class ValueCodec {
             }
         } catch (Throwable e) {
             output.setPosition(start);
-            throw unwritable(value, UserFailures.contain(e));
+            throw unwritable(value, ApplicationExceptionPolicy.contain(e));
         }
     }
 
@@ -482,7 +482,7 @@ public final class ValueCodec {
                             input.getBuffer(), start, length, manifest == null ? "" : manifest, writtenAs, omissions)
                     : deserialized(serializerId, manifest == null ? "" : manifest, input.getBuffer(), start, length);
         } catch (Throwable e) {
-            throw unreadable(serializerId, manifest, UserFailures.contain(e));
+            throw unreadable(serializerId, manifest, ApplicationExceptionPolicy.contain(e));
         }
     }
 

@@ -38,14 +38,17 @@ public record DeclaredType(boolean isImmutable, List<DeclaredType> arguments) {
                     Arrays.stream(generic.getActualTypeArguments())
                             .map(argument -> of(argument, enclosing))
                             .toList());
-            boolean isContainer = KnownTypes.isPersistentCollection(raw) || KnownTypes.isUnmodifiable(raw);
+            boolean isContainer =
+                    LibraryTypeClassifier.isPersistentCollection(raw) || LibraryTypeClassifier.isUnmodifiable(raw);
             return (isContainer ? declared.hasImmutableElements() : isImmutable(raw, enclosing)) ? IMMUTABLE : declared;
         }
         return type instanceof Class<?> plain && isImmutable(plain, enclosing) ? IMMUTABLE : UNKNOWN;
     }
 
     private static boolean isImmutable(Class<?> type, Set<Class<?>> enclosing) {
-        if (KnownTypes.isValue(type) || KnownTypes.isDeclaredImmutable(type) || enclosing.contains(type)) {
+        if (LibraryTypeClassifier.isValue(type)
+                || LibraryTypeClassifier.isDeclaredImmutable(type)
+                || enclosing.contains(type)) {
             return true;
         }
         boolean isClosed = type.isSealed() || Modifier.isFinal(type.getModifiers());

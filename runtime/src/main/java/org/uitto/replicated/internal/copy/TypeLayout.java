@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.objenesis.ObjenesisStd;
 import org.objenesis.instantiator.ObjectInstantiator;
 import org.uitto.kryo.internal.ClassFields;
-import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.ThirdPartyCollectionType;
 
 /** Takes instances of one class apart, and builds instances from other parts. Thread-safe. */
 public final class TypeLayout {
@@ -62,7 +62,7 @@ public final class TypeLayout {
     /** Whether an instance can change, apart from changes to its parts. */
     final boolean isMutable;
 
-    private final @Nullable LibraryType library;
+    private final @Nullable ThirdPartyCollectionType library;
     private final boolean[] isCache;
     private final boolean isObject;
     private final Field[] fields;
@@ -73,9 +73,11 @@ public final class TypeLayout {
 
     private TypeLayout(Class<?> type) {
         Kind structure = kindOf(type);
-        shallowCopy = structure == Kind.FLAT ? KnownTypes.flatCopyOf(type) : KnownTypes.shallowCopyOf(type);
-        library = structure == Kind.LIBRARY || structure == Kind.PERSISTENT ? LibraryType.of(type) : null;
-        kind = KnownTypes.isDeclaredImmutable(type) ? Kind.VALUE : structure;
+        shallowCopy = structure == Kind.FLAT
+                ? LibraryTypeClassifier.flatCopyOf(type)
+                : LibraryTypeClassifier.shallowCopyOf(type);
+        library = structure == Kind.LIBRARY || structure == Kind.PERSISTENT ? ThirdPartyCollectionType.of(type) : null;
+        kind = LibraryTypeClassifier.isDeclaredImmutable(type) ? Kind.VALUE : structure;
         isObject = structure == Kind.OBJECT;
         fields = isObject ? fieldsOf(type) : new Field[0];
         fieldTypes = Arrays.stream(fields)
@@ -100,26 +102,26 @@ public final class TypeLayout {
     }
 
     private static Kind kindOf(Class<?> type) {
-        if (KnownTypes.isValue(type)) {
+        if (LibraryTypeClassifier.isValue(type)) {
             return Kind.VALUE;
         } else if (type.isArray()) {
             return type.getComponentType().isPrimitive() ? Kind.FLAT : Kind.OBJECT_ARRAY;
-        } else if (KnownTypes.flatCopyOf(type) != null) {
+        } else if (LibraryTypeClassifier.flatCopyOf(type) != null) {
             return Kind.FLAT;
-        } else if (KnownTypes.shallowCopyOf(type) != null) {
+        } else if (LibraryTypeClassifier.shallowCopyOf(type) != null) {
             return Kind.COLLECTION;
-        } else if (KnownTypes.isPersistentCollection(type)) {
+        } else if (LibraryTypeClassifier.isPersistentCollection(type)) {
             return Kind.PERSISTENT;
-        } else if (KnownTypes.isUnmodifiable(type)) {
+        } else if (LibraryTypeClassifier.isUnmodifiable(type)) {
             boolean canBeBuilt = !SortedSet.class.isAssignableFrom(type) && !SortedMap.class.isAssignableFrom(type);
             return canBeBuilt ? Kind.UNMODIFIABLE : Kind.PERSISTENT;
         }
         boolean isAccessible = type.getModule().isOpen(type.getPackageName(), TypeLayout.class.getModule())
                 && !ClassFields.isJdk(type);
-        if (isAccessible && !inheritsJdkState(type) && !KnownTypes.hasInternalFields(type)) {
+        if (isAccessible && !inheritsJdkState(type) && !LibraryTypeClassifier.hasInternalFields(type)) {
             return Kind.OBJECT;
         }
-        return LibraryType.of(type) != null ? Kind.LIBRARY : Kind.OPAQUE;
+        return ThirdPartyCollectionType.of(type) != null ? Kind.LIBRARY : Kind.OPAQUE;
     }
 
     /** Scala initializes such a field on first use, which is no change of the value. */
@@ -219,7 +221,7 @@ public final class TypeLayout {
         return parts.toArray();
     }
 
-    private static @Nullable Object[] itemsOf(Object value, LibraryType library) {
+    private static @Nullable Object[] itemsOf(Object value, ThirdPartyCollectionType library) {
         List<Object> parts = new ArrayList<>();
         for (Object item : library.items().apply(value)) {
             if (library.form().isMap()) {
@@ -264,7 +266,9 @@ public final class TypeLayout {
         return switch (kind) {
             case OBJECT_ARRAY -> Arrays.copyOf(parts, parts.length, (Class<Object[]>) value.getClass());
             case COLLECTION ->
-                value.getClass() == KnownTypes.ARRAY_VIEW ? Arrays.asList(parts) : refill(shallowCopy(value), parts);
+                value.getClass() == LibraryTypeClassifier.ARRAY_VIEW
+                        ? Arrays.asList(parts)
+                        : refill(shallowCopy(value), parts);
             case UNMODIFIABLE -> newUnmodifiable(value, parts);
             default -> throw new IllegalArgumentException("Cannot build an instance of " + value.getClass());
         };
@@ -274,7 +278,7 @@ public final class TypeLayout {
     boolean canRestore(Object value) {
         return kind == Kind.OBJECT
                 || value.getClass().isArray()
-                || (kind == Kind.COLLECTION && value.getClass() != KnownTypes.ARRAY_VIEW);
+                || (kind == Kind.COLLECTION && value.getClass() != LibraryTypeClassifier.ARRAY_VIEW);
     }
 
     /** Puts earlier parts back into {@code value}. The only part of a primitive array is a copy of it. */
@@ -299,14 +303,15 @@ public final class TypeLayout {
         }
     }
 
-    private static Object newCollection(Object like, LibraryType library, @Nullable Object[] parts) {
+    private static Object newCollection(Object like, ThirdPartyCollectionType library, @Nullable Object[] parts) {
         boolean isMap = library.form().isMap();
         List<Object> items = new ArrayList<>();
         for (int i = 0; i < parts.length; i += isMap ? 2 : 1) {
             items.add(isMap ? new SimpleImmutableEntry<>(parts[i], parts[i + 1]) : parts[i]);
         }
         Object comparator = library.comparator().apply(like);
-        return library.factory().create(new LibraryType.Parts(like.getClass().getClassLoader(), comparator, items));
+        return library.factory()
+                .create(new ThirdPartyCollectionType.Parts(like.getClass().getClassLoader(), comparator, items));
     }
 
     private Object newObject(@Nullable Object[] parts) {

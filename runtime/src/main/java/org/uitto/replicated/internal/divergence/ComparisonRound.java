@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 
 /**
  * The proposer's view of one comparison of the replicas' states at an index. A replica that does not report, because it

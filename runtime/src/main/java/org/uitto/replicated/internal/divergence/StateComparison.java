@@ -26,20 +26,20 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
-import org.uitto.replicated.internal.protocol.ComparisonCodec;
-import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.BudgetAvailable;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.CheckSchedule;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumComputed;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.NotComparable;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.RoundTimeout;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.VerdictOverdue;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
+import org.uitto.replicated.internal.protocol.StateComparisonCodec;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.BudgetAvailable;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.CheckSchedule;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumComputed;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.NotComparable;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.RoundTimeout;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.VerdictOverdue;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.SnapshotCodec;
 import org.uitto.role.GroupStatus;
@@ -50,7 +50,7 @@ import org.uitto.role.GroupStatus;
  * background and reports it to the leader, which sends each its verdict. An idle group is not compared again. Not
  * thread-safe.
  */
-public final class StateComparison implements ComparisonMessage.ComparisonHandler {
+public final class StateComparison implements StateComparisonMessage.ComparisonHandler {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RESEND_AFTER = Duration.ofSeconds(1);
 
@@ -74,7 +74,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
             Supplier<String> schema,
             Runnable requestStatus,
             ObjLongConsumer<Payloads> propose,
-            Consumer<ComparisonMessage> verdict,
+            Consumer<StateComparisonMessage> verdict,
             StateVerification verification) {}
 
     private final Participant self;
@@ -186,7 +186,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         sendLater(Duration.ofNanos(nanos), new CheckSchedule());
     }
 
-    private void sendLater(Duration after, ComparisonMessage message) {
+    private void sendLater(Duration after, StateComparisonMessage message) {
         context.scheduleOnce(after, context.getSelf(), new Comparison(message));
     }
 
@@ -237,7 +237,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
 
     private byte[] metadata() {
         Output output = new Output(64, -1);
-        ComparisonCodec.writeParticipant(output, self);
+        StateComparisonCodec.writeParticipant(output, self);
         return EntryMetadata.NONE
                 .with(EntryMetadata.STATE_COMPARISON, output.toBytes())
                 .toBytes();
@@ -261,7 +261,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         try {
             return EntryMetadata.ofBytes(array, offset, length)
                     .get(EntryMetadata.STATE_COMPARISON)
-                    .map(metadata -> ComparisonCodec.readParticipant(new Input(metadata)));
+                    .map(metadata -> StateComparisonCodec.readParticipant(new Input(metadata)));
         } catch (IllegalArgumentException | KryoException e) {
             return Optional.empty();
         }
@@ -362,7 +362,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         }
     }
 
-    private void send(Participant to, ComparisonMessage.Remote message) {
+    private void send(Participant to, StateComparisonMessage.Remote message) {
         setup.check().network().accept(to.contact(), new Comparison(message));
     }
 

@@ -6,15 +6,15 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.SnapshotInfo;
-import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.RetryRepair;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotOffer;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.RetryRepair;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.state.Snapshotter;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetSnapshot;
@@ -25,7 +25,7 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
  * Repairs a replica whose state has diverged from the majority's: reports the error, transfers leadership, and installs
  * a snapshot from a healthy replica. Also serves such snapshots to other replicas. Not thread-safe.
  */
-public final class StateRepair implements ComparisonMessage.RepairHandler {
+public final class StateRepair implements StateComparisonMessage.RepairHandler {
     private static final String CAUSE =
             " The most likely cause is a non-deterministic event handler: it must depend only on the state"
                     + " and the event, not on clocks, random numbers, fields or hash order. ReplicatedTestKit detects"
@@ -204,7 +204,7 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
         requestRepair();
     }
 
-    private void send(Participant to, ComparisonMessage.Remote message) {
+    private void send(Participant to, StateComparisonMessage.Remote message) {
         check.network().accept(to.contact(), new Comparison(message));
     }
 

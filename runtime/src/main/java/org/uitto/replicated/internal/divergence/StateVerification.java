@@ -2,9 +2,9 @@ package org.uitto.replicated.internal.divergence;
 
 import java.time.Duration;
 import java.util.function.BiConsumer;
-import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.HoldExpired;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.NotComparable;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.HoldExpired;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.NotComparable;
 
 /**
  * Tracks whether a state that was restored from the node's own snapshot has been compared with the other replicas' since. The snapshot may hold
@@ -20,13 +20,13 @@ public final class StateVerification {
     /** The wait otherwise: the comparisons of many groups, or of large states, queue for the node's {@link ComparisonBudget}. */
     private static final Duration WAIT = Duration.ofMinutes(10);
 
-    private final BiConsumer<Duration, ComparisonMessage> sendLater;
+    private final BiConsumer<Duration, StateComparisonMessage> sendLater;
     private boolean isPending;
     private boolean isHolding;
     private int holdNumber;
 
     /** @param sendLater sends a message to the replica after a delay */
-    StateVerification(BiConsumer<Duration, ComparisonMessage> sendLater) {
+    StateVerification(BiConsumer<Duration, StateComparisonMessage> sendLater) {
         this.sendLater = sendLater;
     }
 

@@ -26,9 +26,9 @@ import org.uitto.log.EntryBatch;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.PageOrigin;
+import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
-import org.uitto.replicated.internal.protocol.SourcedPage;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Entries;
 import org.uitto.role.internal.RaftInput.GetEntries;
@@ -50,10 +50,13 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     /** The parameters of an {@link EventFeed}. */
     public record FeedSetup(
-            ActorRef<RaftInput> raft, EventRetention retention, LongSupplier clock, Supplier<PageOrigin> origin) {
+            ActorRef<RaftInput> raft,
+            EventRetention retention,
+            LongSupplier clock,
+            Supplier<EventPageSenderInfo> origin) {
         /** Creates the setup for a replica that does not know its lineage. */
         FeedSetup(ActorRef<RaftInput> raft, EventRetention retention, LongSupplier clock) {
-            this(raft, retention, clock, () -> PageOrigin.UNKNOWN);
+            this(raft, retention, clock, () -> EventPageSenderInfo.UNKNOWN);
         }
     }
 
@@ -181,8 +184,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     /** Uses chunking, because a single event may be larger than a message. */
     private void reply(GetEvents request, EventPage page) {
-        Object reply =
-                request.wantsOrigin() ? new SourcedPage(page, setup.origin().get()) : page;
+        Object reply = request.wantsOrigin()
+                ? new EventPageWithSender(page, setup.origin().get())
+                : page;
         messages.tell(request.replyTo().unsafeUpcast(), reply, page.events().length());
     }
 

@@ -13,7 +13,8 @@ import org.uitto.log.NodeId;
  * @param keep the retention period; empty for unlimited
  * @param others the source of events that this replica has missed
  */
-public record EventRetention(boolean isOn, Optional<Duration> keep, String persistenceId, Optional<EventPages> others) {
+public record EventRetention(
+        boolean isOn, Optional<Duration> keep, String persistenceId, Optional<EventPageSource> others) {
     /** Events are deleted with the log. */
     public static final EventRetention OFF = new EventRetention(false, Optional.empty(), "", Optional.empty());
 

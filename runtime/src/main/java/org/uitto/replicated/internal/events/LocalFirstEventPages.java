@@ -23,19 +23,19 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.internal.protocol.PageOrigin;
+import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
-import org.uitto.replicated.internal.protocol.SourcedPage;
 
 /**
  * Reads committed events from the local replica, or else from any other that has them. Stays with a replica as long as
  * it replies and is not behind the others. Supports one reader at a time.
  */
-public final class LocalFirstEventPages implements EventPages {
+public final class LocalFirstEventPages implements EventPageSource {
     /** A replica without new events replies after one second. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
@@ -63,7 +63,7 @@ public final class LocalFirstEventPages implements EventPages {
 
     private final PagesSetup setup;
     private final Platform platform;
-    private final ReaderHistorySelector history = new ReaderHistorySelector();
+    private final EventReaderLineageSelector history = new EventReaderLineageSelector();
     private final AtomicInteger crossCheckCount = new AtomicInteger();
     private volatile Optional<String> preferred = Optional.empty();
 
@@ -90,7 +90,7 @@ public final class LocalFirstEventPages implements EventPages {
     }
 
     @Override
-    public PageOrigin origin() {
+    public EventPageSenderInfo origin() {
         return history.followed();
     }
 
@@ -241,7 +241,7 @@ public final class LocalFirstEventPages implements EventPages {
         return all;
     }
 
-    private CompletionStage<SourcedPage> ask(String contact, long index) {
+    private CompletionStage<EventPageWithSender> ask(String contact, long index) {
         Optional<ActorRef<ReplicaInput>> own = setup.own().get();
         if (own.isPresent() && setup.ownContact().equals(Optional.of(contact))) {
             return AskPattern.<ReplicaInput, Object>ask(
@@ -250,14 +250,14 @@ public final class LocalFirstEventPages implements EventPages {
                             REQUEST_TIMEOUT,
                             setup.system().scheduler())
                     // Otherwise each page would get a new thread on machines with two cores or fewer.
-                    .thenApplyAsync(SourcedPage::of, setup.system().executionContext());
+                    .thenApplyAsync(EventPageWithSender::of, setup.system().executionContext());
         }
         return PatientAsk.<Object>ask(
                         setup.system(),
                         setup.replicas().apply(contact),
                         response -> new GetEvents(index, response.narrow(), true),
                         REQUEST_TIMEOUT)
-                .thenApply(SourcedPage::of);
+                .thenApply(EventPageWithSender::of);
     }
 
     @Override

@@ -23,15 +23,16 @@ final class LineageSerializer {
         return LogLayout.valid(() -> LineageFormat.ofBytes(bytes));
     }
 
-    static void writePage(Output output, SourcedPage sourced) {
+    static void writePage(Output output, EventPageWithSender sourced) {
         sourced.page().write(output);
         write(output, sourced.origin().lineage());
         output.writeBoolean(sourced.origin().isCurrent());
         output.writeBoolean(sourced.origin().isUpgraded());
     }
 
-    static SourcedPage readPage(Input input, KryoLimits limits) {
-        return new SourcedPage(
-                EventPage.read(input), new PageOrigin(read(input, limits), input.readBoolean(), input.readBoolean()));
+    static EventPageWithSender readPage(Input input, KryoLimits limits) {
+        return new EventPageWithSender(
+                EventPage.read(input),
+                new EventPageSenderInfo(read(input, limits), input.readBoolean(), input.readBoolean()));
     }
 }

@@ -65,7 +65,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param firstTicket the stream's number for the first command; the others follow consecutively
      * @param stream receives the result of each command
      */
-    record StreamedCommands(List<Object> commands, long firstTicket, ActorRef<StreamResults> stream)
+    record StreamedCommands(List<Object> commands, long firstTicket, ActorRef<StreamedCommandResults> stream)
             implements ProxyInput {
         public StreamedCommands {
             commands = List.copyOf(commands);

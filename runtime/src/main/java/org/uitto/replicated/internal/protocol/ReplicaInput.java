@@ -16,7 +16,7 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.TransferReply;
-import org.uitto.role.internal.RaftNotice;
+import org.uitto.role.internal.StateMachineNotification;
 
 /** The messages of the actor that runs a replicated behavior on one node. */
 public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, DeadLetterSuppression {
@@ -112,14 +112,14 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /** Commands that stay in this process, with their trace contexts. */
-    record LocalCommands(List<Object> commands, CommandContexts contexts) implements CommandPayload {
+    record LocalCommands(List<Object> commands, CommandTraceContexts contexts) implements CommandPayload {
         public LocalCommands {
             commands = List.copyOf(commands);
         }
 
         /** Creates a payload without trace contexts. */
         public LocalCommands(List<Object> commands) {
-            this(commands, CommandContexts.NONE);
+            this(commands, CommandTraceContexts.NONE);
         }
 
         @Override
@@ -132,7 +132,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * Commands for another node.
      *
      * @param count the number of commands; at least 1
-     * @param bytes the commands as serialized by {@code ValueCodec}, followed by the {@link CommandContexts} and the
+     * @param bytes the commands as serialized by {@code ValueCodec}, followed by the {@link CommandTraceContexts} and the
      *     schemas of their classes
      */
     record SerializedCommands(int count, ByteString bytes) implements CommandPayload {}
@@ -184,7 +184,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     record FromTransfer(ActorRef<TransferOutcome> replyTo, TransferReply reply) implements ReplicaInput {}
 
     /** A notice from Raft. Local only. */
-    record FromRaft(RaftNotice notice) implements ReplicaInput {}
+    record FromRaft(StateMachineNotification notice) implements ReplicaInput {}
 
     /** Raft's status of this node in the group. Local only. */
     record FromRaftStatus(GroupStatus status) implements ReplicaInput {}
@@ -214,7 +214,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * this replica has nothing older; or an empty page if nothing is committed for a while.
      *
      * @param firstIndex the first log index to read
-     * @param wantsOrigin whether {@code replyTo} also accepts a {@link SourcedPage}
+     * @param wantsOrigin whether {@code replyTo} also accepts a {@link EventPageWithSender}
      */
     record GetEvents(long firstIndex, ActorRef<EventPage> replyTo, boolean wantsOrigin) implements ReplicaInput {
         /** Asks for a plain page, as Uitto 0.2 does. */
@@ -227,5 +227,5 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     record ChunkingEnabled() implements ReplicaInput {}
 
     /** A message of the state comparison between replicas. */
-    record Comparison(ComparisonMessage message) implements ReplicaInput {}
+    record Comparison(StateComparisonMessage message) implements ReplicaInput {}
 }

@@ -222,8 +222,8 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 Comparison.class,
                 COMPARISON,
                 new FunctionSerializer<>(
-                        (output, comparison) -> ComparisonCodec.write(output, limits, comparison),
-                        input -> ComparisonCodec.read(input, limits)));
+                        (output, comparison) -> StateComparisonCodec.write(output, limits, comparison),
+                        input -> StateComparisonCodec.read(input, limits)));
         registrations.register(
                 GetEvents.class,
                 GET_EVENTS,
@@ -237,7 +237,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                             return new GetEvents(first.value(), refs.readRef(input), first.note() > 0);
                         }));
         registrations.register(
-                SourcedPage.class,
+                EventPageWithSender.class,
                 SOURCED_PAGE,
                 new FunctionSerializer<>(
                         LineageSerializer::writePage, input -> LineageSerializer.readPage(input, limits)));

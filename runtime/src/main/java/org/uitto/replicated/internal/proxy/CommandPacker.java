@@ -14,7 +14,7 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.CommandContexts;
+import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
@@ -131,12 +131,12 @@ public final class CommandPacker {
     private void addContext(int position, byte[] context) {
         if (context.length > 0) {
             contexts.put(position, context);
-            contextsBytes += context.length + CommandContexts.OVERHEAD_BYTES;
+            contextsBytes += context.length + CommandTraceContexts.OVERHEAD_BYTES;
         }
     }
 
-    private CommandContexts takeContexts() {
-        CommandContexts taken = CommandContexts.of(contexts);
+    private CommandTraceContexts takeContexts() {
+        CommandTraceContexts taken = CommandTraceContexts.of(contexts);
         contexts.clear();
         contextsBytes = 0;
         return taken;

@@ -17,7 +17,7 @@ import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.codec.RejectionLog;
+import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
@@ -39,7 +39,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.ProxyInput.Tick;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplyWindow;
+import org.uitto.replicated.internal.protocol.SessionReplyCache;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -73,11 +73,11 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final LeaderFinder leaders;
     private final CommandQueue commands;
     private final ReadQueue reads;
-    private final RejectionLog rejections;
+    private final RejectedCommandLogger rejections;
     /** The streams that have replies waiting to be flushed. */
     private final List<ReplyHandler.Stream> streamsToFlush = new ArrayList<>();
 
-    private final ProxyHistorySelector history = new ProxyHistorySelector();
+    private final ProxyLineageSelector history = new ProxyLineageSelector();
     private final ReadTokens tokens;
 
     private boolean flushScheduled;
@@ -102,7 +102,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 commands.timeouts(),
                 replica -> messages.isComing(returnAddress, replica));
         this.tokens = new ReadTokens(setup.group(), history);
-        this.rejections = new RejectionLog(context::getLog);
+        this.rejections = new RejectedCommandLogger(context::getLog);
     }
 
     /** Creates the behavior. */
@@ -121,7 +121,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
                 .onMessage(LeaderInfo.class, this::onLeaderInfo)
                 .onMessage(SessionOpened.class, this::onSessionOpened)
-                .onMessage(Read.class, read -> onRead(read, ReplyHandler.of(read.command())))
+                .onMessage(ReadOnlyRequest.class, read -> onRead(read, ReplyHandler.of(read.command())))
                 .onMessage(StreamedCommands.class, this::onStreamedCommands)
                 .onMessage(ReadResults.class, this::onReadResults)
                 .onMessage(ReadIndexReply.class, this::onReadIndex)
@@ -135,7 +135,9 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private static boolean isCommand(Object message) {
-        return !(message instanceof ProxyInput) && !(message instanceof Read) && !(message instanceof TracedCommand);
+        return !(message instanceof ProxyInput)
+                && !(message instanceof ReadOnlyRequest)
+                && !(message instanceof TracedCommand);
     }
 
     private Behavior<Object> onCommand(Object command) {
@@ -149,7 +151,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onTracedCommand(TracedCommand traced) {
-        return traced.command() instanceof Read read
+        return traced.command() instanceof ReadOnlyRequest read
                 ? onRead(read, traced.with(ReplyHandler.of(read.command())))
                 : onCommand(traced.command(), traced.with(ReplyHandler.of(traced.command())));
     }
@@ -186,7 +188,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         return held < settings.maxWaitingCommands();
     }
 
-    private Behavior<Object> onRead(Read read, ReplyHandler replyHandler) {
+    private Behavior<Object> onRead(ReadOnlyRequest read, ReplyHandler replyHandler) {
         if (checkCapacity(replyHandler)) {
             reads.add(read.consistency(), new PendingCommand(read.command(), replyHandler, now()));
             scheduleFlush();
@@ -356,7 +358,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void reply(PendingCommand command, Replied replied) {
-        if (ReplyWindow.isEvicted(replied.value())) {
+        if (SessionReplyCache.isEvicted(replied.value())) {
             command.replyHandler()
                     .failed(new ReplicationException.UnknownOutcome(
                             "The command was handled, but its reply was lost and is no longer stored: it was large, and "

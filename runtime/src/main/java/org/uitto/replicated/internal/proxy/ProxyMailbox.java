@@ -101,7 +101,8 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                 others.enqueue(receiver, envelope);
                 return;
             }
-            Optional<Call> call = traceStarter.begin(ReplyTargets.unwrap(command(message)), message instanceof Read);
+            Optional<Call> call =
+                    traceStarter.begin(ReplyTargets.unwrap(command(message)), message instanceof ReadOnlyRequest);
             if (commands.get() >= capacity) {
                 overloaded.run();
                 ReplicationException reason = new ReplicationException.Overloaded(
@@ -133,11 +134,12 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
         }
 
         private static boolean expectsReply(Object message) {
-            return message instanceof Read || (!(message instanceof ProxyInput) && ReplyTargets.hasReplyTo(message));
+            return message instanceof ReadOnlyRequest
+                    || (!(message instanceof ProxyInput) && ReplyTargets.hasReplyTo(message));
         }
 
         private static Object command(Object message) {
-            return message instanceof Read read ? read.command() : message;
+            return message instanceof ReadOnlyRequest read ? read.command() : message;
         }
 
         @Override

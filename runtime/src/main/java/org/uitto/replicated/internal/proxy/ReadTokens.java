@@ -9,7 +9,7 @@ import org.uitto.replicated.ReadToken;
 /** Issues a proxy's read tokens, and checks the tokens of its reads against the history that it follows. Not thread-safe. */
 final class ReadTokens {
     private final String group;
-    private final ProxyHistorySelector followed;
+    private final ProxyLineageSelector followed;
 
     /** An index that covers everything acknowledged or read through the proxy. */
     private long latestIndex;
@@ -19,7 +19,7 @@ final class ReadTokens {
 
     private boolean needsLeaderCheck;
 
-    ReadTokens(String group, ProxyHistorySelector followed) {
+    ReadTokens(String group, ProxyLineageSelector followed) {
         this.group = group;
         this.followed = followed;
     }

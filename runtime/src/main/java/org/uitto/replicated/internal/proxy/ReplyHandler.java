@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.PromiseActorRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
-import org.uitto.replicated.internal.protocol.StreamResults;
+import org.uitto.replicated.internal.protocol.StreamedCommandResults;
 
 /** Receives the outcome of a command in the sender's process. */
 public interface ReplyHandler {
@@ -29,7 +29,7 @@ public interface ReplyHandler {
     /** Called each time the command is sent to the leader of {@code term}. */
     default void sent(long term, long session, long number) {}
 
-    /** Returns the command's trace context; see {@link CommandContexts}. */
+    /** Returns the command's trace context; see {@link CommandTraceContexts}. */
     default byte[] context() {
         return NO_CONTEXT;
     }
@@ -60,12 +60,12 @@ public interface ReplyHandler {
 
     /** Batches the results of a stream's commands into one message. Not thread-safe. */
     final class Stream {
-        private final ActorRef<StreamResults> stream;
+        private final ActorRef<StreamedCommandResults> stream;
         private final Consumer<Stream> onFirstResult;
-        private List<StreamResults.StreamResult> batch = new ArrayList<>();
+        private List<StreamedCommandResults.StreamResult> batch = new ArrayList<>();
 
         /** @param onFirstResult called when the batch becomes non-empty; must arrange a {@link #flush} soon */
-        Stream(ActorRef<StreamResults> stream, Consumer<Stream> onFirstResult) {
+        Stream(ActorRef<StreamedCommandResults> stream, Consumer<Stream> onFirstResult) {
             this.stream = stream;
             this.onFirstResult = onFirstResult;
         }
@@ -75,17 +75,17 @@ public interface ReplyHandler {
             return new ReplyHandler() {
                 @Override
                 public void replied(Object reply) {
-                    add(new StreamResults.Reply(ticket, reply));
+                    add(new StreamedCommandResults.Reply(ticket, reply));
                 }
 
                 @Override
                 public void failed(ReplicationException reason) {
-                    add(new StreamResults.Failure(ticket, reason));
+                    add(new StreamedCommandResults.Failure(ticket, reason));
                 }
             };
         }
 
-        private void add(StreamResults.StreamResult result) {
+        private void add(StreamedCommandResults.StreamResult result) {
             batch.add(result);
             if (batch.size() == 1) {
                 onFirstResult.accept(this);
@@ -94,7 +94,7 @@ public interface ReplyHandler {
 
         /** Sends the batch. */
         void flush() {
-            stream.tell(new StreamResults(batch));
+            stream.tell(new StreamedCommandResults(batch));
             batch = new ArrayList<>();
         }
     }

@@ -6,7 +6,7 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 
 /**
- * A traced command or {@link Read} in the mailbox of its proxy.
+ * A traced command or {@link ReadOnlyRequest} in the mailbox of its proxy.
  *
  * @param call its trace
  */

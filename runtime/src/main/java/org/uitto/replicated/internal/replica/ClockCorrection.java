@@ -12,10 +12,10 @@ import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Payloads;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ContinueClockCorrection;
-import org.uitto.replicated.internal.state.Leadership;
+import org.uitto.replicated.internal.state.LeaderTermState;
 
 /**
  * Corrects, on the leader, what was scheduled by a clock that was ahead: first the stored timers of hosted behaviors, then the group's time. In
@@ -27,7 +27,7 @@ final class ClockCorrection<Command> {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final ReplicaSetup setup;
-    private final @Nullable HostingBehavior host;
+    private final @Nullable NestedBehaviorHost host;
     private final CommandEndpoint<Command, ?, ?> endpoint;
     private final BooleanSupplier holdsCommands;
     private final ActorContext<ReplicaInput> context;
@@ -40,7 +40,7 @@ final class ClockCorrection<Command> {
 
     ClockCorrection(
             ReplicaSetup setup,
-            @Nullable HostingBehavior host,
+            @Nullable NestedBehaviorHost host,
             CommandEndpoint<Command, ?, ?> endpoint,
             BooleanSupplier holdsCommands,
             ActorContext<ReplicaInput> context,
@@ -55,7 +55,7 @@ final class ClockCorrection<Command> {
 
     /** Starts a correction if this node leads and the group's time is ahead of its clock. */
     void check() {
-        Leadership<Command, ?, ?> leadership = endpoint.leadership();
+        LeaderTermState<Command, ?, ?> leadership = endpoint.leadership();
         long setbackMillis = leadership == null ? 0 : leadership.takeSetback();
         if (leadership != null && setbackMillis > 0) {
             context.getLog()
@@ -78,7 +78,7 @@ final class ClockCorrection<Command> {
     /** Handles the next few commands, or finishes. */
     @SuppressWarnings("unchecked")
     void step() {
-        Leadership<Command, ?, ?> leadership = endpoint.leadership();
+        LeaderTermState<Command, ?, ?> leadership = endpoint.leadership();
         Iterator<?> commands = remaining;
         if (leadership == null || leadership.term() != term || commands == null) {
             remaining = null;

@@ -10,19 +10,19 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.CommandContexts;
+import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.CommandOrigin;
-import org.uitto.replicated.internal.state.Leadership;
+import org.uitto.replicated.internal.state.LeaderTermState;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 
-/** Passes the commands of a batch, local or serialized, to the {@link Leadership} in order. */
+/** Passes the commands of a batch, local or serialized, to the {@link LeaderTermState} in order. */
 final class CommandBatchHandler<Command, Event, State> {
     private final ValueCodec codec;
     private final GroupId group;
@@ -38,7 +38,7 @@ final class CommandBatchHandler<Command, Event, State> {
     }
 
     /** Handles a batch that {@code leadership} has admitted. */
-    void handle(Leadership<Command, Event, State> leadership, CommandBatch batch) {
+    void handle(LeaderTermState<Command, Event, State> leadership, CommandBatch batch) {
         codec.beginBatch();
         try {
             handleEach(leadership, batch);
@@ -47,7 +47,7 @@ final class CommandBatchHandler<Command, Event, State> {
         }
     }
 
-    private void handleEach(Leadership<Command, Event, State> leadership, CommandBatch batch) {
+    private void handleEach(LeaderTermState<Command, Event, State> leadership, CommandBatch batch) {
         if (batch.payload() instanceof LocalCommands local) {
             long number = batch.header().firstNumber();
             leadership.prefetch(local.commands());
@@ -60,7 +60,7 @@ final class CommandBatchHandler<Command, Event, State> {
     }
 
     private void handleSerialized(
-            Leadership<Command, Event, State> leadership, CommandBatch batch, SerializedCommands serialized) {
+            LeaderTermState<Command, Event, State> leadership, CommandBatch batch, SerializedCommands serialized) {
         Input input = new Input(serialized.bytes().toArrayUnsafe());
         AskHome home = AskHome.of(batch.proxy());
         long number = batch.header().firstNumber();
@@ -68,7 +68,7 @@ final class CommandBatchHandler<Command, Event, State> {
         try {
             int start = input.position();
             input.setPosition(codec.positionAfter(input, serialized.count()));
-            CommandContexts contexts = CommandContexts.read(input);
+            CommandTraceContexts contexts = CommandTraceContexts.read(input);
             ClassShapes schemas =
                     codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(start);
@@ -90,14 +90,14 @@ final class CommandBatchHandler<Command, Event, State> {
     }
 
     private void reject(
-            Leadership<Command, Event, State> leadership, CommandBatch batch, long number, CodecException reason) {
+            LeaderTermState<Command, Event, State> leadership, CommandBatch batch, long number, CodecException reason) {
         CommandOrigin unreadable = new CommandOrigin(batch.proxy(), batch.header(), number, Optional.empty(), false);
         if (isNew(leadership, unreadable)) {
             leadership.reject(unreadable, String.valueOf(reason.getMessage()));
         }
     }
 
-    private CommandOrigin origin(CommandBatch batch, long number, Object command, CommandContexts contexts) {
+    private CommandOrigin origin(CommandBatch batch, long number, Object command, CommandTraceContexts contexts) {
         boolean isLocal = batch.payload() instanceof LocalCommands;
         Handling handling = contexts.isEmpty() ? Handling.NONE : startTrace(batch.header(), number, contexts);
         // 0.1 does not recognize a reply target in a field, and would drop a reply to it.
@@ -106,7 +106,7 @@ final class CommandBatchHandler<Command, Event, State> {
         return new CommandOrigin(batch.proxy(), batch.header(), number, replyTo, isLocal, handling);
     }
 
-    private Handling startTrace(BatchHeader header, long number, CommandContexts contexts) {
+    private Handling startTrace(BatchHeader header, long number, CommandTraceContexts contexts) {
         byte[] context = contexts.at((int) (number - header.firstNumber()));
         return context.length == 0
                 ? Handling.NONE
@@ -118,12 +118,12 @@ final class CommandBatchHandler<Command, Event, State> {
      * Returns whether no leader has handled the command before. A duplicate gets the original reply, even if that
      * leader had other classes.
      */
-    private static boolean isNew(Leadership<?, ?, ?> leadership, CommandOrigin origin) {
+    private static boolean isNew(LeaderTermState<?, ?, ?> leadership, CommandOrigin origin) {
         return !origin.header().isRetry() || !leadership.deduplicator().isDuplicate(origin.key(), origin.proxy());
     }
 
     @SuppressWarnings("unchecked")
-    private void handle(Leadership<Command, Event, State> leadership, CommandOrigin origin, Object command) {
+    private void handle(LeaderTermState<Command, Event, State> leadership, CommandOrigin origin, Object command) {
         if (isNew(leadership, origin)) {
             leadership.handle(origin, (Command) command);
         } else {

@@ -22,15 +22,15 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.session.ReplyBatcher;
-import org.uitto.replicated.internal.state.Leadership;
-import org.uitto.replicated.internal.state.ValueLimits;
+import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
+import org.uitto.replicated.internal.state.LeaderTermState;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.Propose;
 
 /**
- * Handles the requests that proxies send to a replica. On the leader, commands go to the {@link Leadership}, or are
+ * Handles the requests that proxies send to a replica. On the leader, commands go to the {@link LeaderTermState}, or are
  * held while they cannot be handled yet. On other nodes, the proxy is redirected to the leader. Not thread-safe.
  */
 final class CommandEndpoint<Command, Event, State> {
@@ -40,11 +40,11 @@ final class CommandEndpoint<Command, Event, State> {
     private final ReplyBatcher replies;
     private final BooleanSupplier mustHoldCommands;
     private final LeaderNotifier watch = new LeaderNotifier();
-    private final ValueLimits limits;
+    private final EventAndReplySizeLimits limits;
 
     private long term;
     private Optional<NodeId> leader = Optional.empty();
-    private @Nullable Leadership<Command, Event, State> leadership;
+    private @Nullable LeaderTermState<Command, Event, State> leadership;
     private boolean isTransferring;
     private Lineage lineage = Lineage.UNKNOWN;
     private final List<CommandBatch> held = new ArrayList<>();
@@ -60,7 +60,7 @@ final class CommandEndpoint<Command, Event, State> {
             ReplyBatcher replies,
             BooleanSupplier mustHoldCommands,
             CommandTracing tracing,
-            ValueLimits limits) {
+            EventAndReplySizeLimits limits) {
         this.setup = setup;
         this.raft = raft;
         this.batches = new CommandBatchHandler<>(codec, setup.consistencyCheck().group(), setup.self(), tracing);
@@ -95,7 +95,7 @@ final class CommandEndpoint<Command, Event, State> {
 
     /** Returns this node's leadership; null unless it is the leader. */
     @Nullable
-    Leadership<Command, Event, State> leadership() {
+    LeaderTermState<Command, Event, State> leadership() {
         return leadership;
     }
 
@@ -108,7 +108,7 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     /** Starts serving as the leader, and notifies the proxies. */
-    void onLeaderReady(Leadership<Command, Event, State> newLeadership) {
+    void onLeaderReady(LeaderTermState<Command, Event, State> newLeadership) {
         leadership = newLeadership;
         watch.send(leaderIs());
     }
@@ -128,8 +128,8 @@ final class CommandEndpoint<Command, Event, State> {
      * @param refused receives the reads that were waiting for its lease
      */
     @Nullable
-    Leadership<Command, Event, State> close(Consumer<ReadBatch> refused) {
-        Leadership<Command, Event, State> ended = leadership;
+    LeaderTermState<Command, Event, State> close(Consumer<ReadBatch> refused) {
+        LeaderTermState<Command, Event, State> ended = leadership;
         if (ended != null) {
             ended.abandon();
             replies.send();
@@ -213,7 +213,7 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     /** Sends Raft the proposals and read confirmations that the handled commands need. */
-    void flushToRaft(Leadership<Command, Event, State> leading) {
+    void flushToRaft(LeaderTermState<Command, Event, State> leading) {
         leading.takeProposals().ifPresent(payloads -> raft.tell(new Propose(leading.term(), payloads)));
         leading.takeConfirmation().ifPresent(ticket -> raft.tell(new ConfirmReads(leading.term(), ticket)));
     }

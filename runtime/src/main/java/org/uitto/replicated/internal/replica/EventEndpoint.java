@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.replicated.internal.codec.TermSchemas;
+import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.events.EventFeed;
 import org.uitto.replicated.internal.events.EventFeed.FeedSetup;
 import org.uitto.replicated.internal.events.EventRetention;
@@ -27,11 +27,11 @@ final class EventEndpoint {
     private final CommittedState<?, ?> applied;
     private final EventRetention retention;
     private final LongSupplier clock;
-    private final ReplicaLineage lineage;
+    private final LogLineageTracker lineage;
     private @Nullable ActorRef<EventFeed.Input> feed;
     private long firstIndex = 1;
     private long firstTerm;
-    private TermSchemas sentSchemas = TermSchemas.NONE;
+    private PerTermEventSchemas sentSchemas = PerTermEventSchemas.NONE;
     private Map<Long, ClassShapes> schemas = Map.of();
 
     /** @param clock milliseconds since the epoch */
@@ -41,7 +41,7 @@ final class EventEndpoint {
             CommittedState<?, ?> applied,
             EventRetention retention,
             LongSupplier clock,
-            ReplicaLineage lineage) {
+            LogLineageTracker lineage) {
         this.context = context;
         this.raft = raft;
         this.applied = applied;

@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.replicated.internal.state.Leadership;
+import org.uitto.replicated.internal.state.LeaderTermState;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 
@@ -42,7 +42,7 @@ final class ReadEndpoint<Command, Event, State> {
     }
 
     void handle(ReadBatch batch) {
-        Leadership<Command, Event, State> leadership = commands.leadership();
+        LeaderTermState<Command, Event, State> leadership = commands.leadership();
         boolean isByLease = batch.minIndex() == ReadBatch.BY_LEASE;
         if (mustRedirect() || (leadership == null && isByLease)) {
             waiting.refuse(batch);

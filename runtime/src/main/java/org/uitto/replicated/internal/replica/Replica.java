@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.Omission;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.Lineage;
@@ -24,16 +24,15 @@ import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.behavior.CodeChecksum;
-import org.uitto.replicated.internal.behavior.GuardedBehavior;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateComparison.ComparisonSetup;
 import org.uitto.replicated.internal.divergence.StateRepair;
-import org.uitto.replicated.internal.protocol.ComparisonMessage;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -58,32 +57,33 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.StateDigested;
 import org.uitto.replicated.internal.protocol.ReplicaInput.StopReplica;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TimerFired;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.replicated.internal.state.Leadership;
-import org.uitto.replicated.internal.state.Leadership.LeadershipSetup;
+import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
+import org.uitto.replicated.internal.state.LeaderTermState;
+import org.uitto.replicated.internal.state.LeaderTermState.LeadershipSetup;
 import org.uitto.replicated.internal.state.Snapshotter;
-import org.uitto.replicated.internal.state.ValueLimits;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.StateMachineFailed;
-import org.uitto.role.internal.RaftNotice;
-import org.uitto.role.internal.RaftNotice.Committed;
-import org.uitto.role.internal.RaftNotice.LeaderChanged;
-import org.uitto.role.internal.RaftNotice.LeadershipGained;
-import org.uitto.role.internal.RaftNotice.LogRecovered;
-import org.uitto.role.internal.RaftNotice.ParticipationEnded;
-import org.uitto.role.internal.RaftNotice.ReadsReady;
-import org.uitto.role.internal.RaftNotice.SnapshotEnded;
-import org.uitto.role.internal.RaftNotice.SnapshotInUse;
-import org.uitto.role.internal.RaftNotice.SnapshotRestored;
-import org.uitto.role.internal.RaftNotice.StateReplaced;
-import org.uitto.role.internal.RaftNotice.TransferAbandoned;
-import org.uitto.role.internal.RaftNotice.TransferBegun;
+import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.role.internal.StateMachineNotification.Committed;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification.LogRecovered;
+import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
+import org.uitto.role.internal.StateMachineNotification.ReadsReady;
+import org.uitto.role.internal.StateMachineNotification.SnapshotEnded;
+import org.uitto.role.internal.StateMachineNotification.SnapshotInUse;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
+import org.uitto.role.internal.StateMachineNotification.StateReplaced;
+import org.uitto.role.internal.StateMachineNotification.TransferAbandoned;
+import org.uitto.role.internal.StateMachineNotification.TransferBegun;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
 /**
@@ -91,20 +91,20 @@ import org.uitto.tls.internal.operator.OperatorAccess;
  * leader, handles commands. Its child "raft" runs the Raft protocol.
  */
 public final class Replica<Command, Event, State> extends AbstractBehavior<ReplicaInput>
-        implements RaftNotice.Handler<Behavior<ReplicaInput>> {
+        implements StateMachineNotification.Handler<Behavior<ReplicaInput>> {
     private final ReplicaSetup setup;
     private final Runnable onSelfStop;
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final ValueCodec codec;
     private final ReplyBatcher replies;
-    private final ValueLimits limits;
+    private final EventAndReplySizeLimits limits;
     private final ActorRef<RaftInput> raft;
     private final AdminRequestHandler requests;
-    private final OutdatedLeaderTransfer outdatedLeader;
+    private final OldVersionLeaderStepDown outdatedLeader;
     private final CommandEndpoint<Command, Event, State> commands;
 
     private final CommittedState<Event, State> applied;
-    private final ReplicaLineage lineage;
+    private final LogLineageTracker lineage;
     private final ReadEndpoint<Command, Event, State> reads;
     private final EventEndpoint events;
     private final Snapshotter snapshots;
@@ -124,11 +124,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         super(context);
         this.setup = setup;
         this.onSelfStop = onSelfStop;
-        this.behavior = GuardedBehavior.of(own, StateGuard.sampling(context.getSystem()));
+        this.behavior = DefensiveCopyBehavior.of(own, MutableStateCopier.sampling(context.getSystem()));
         this.codec = new ValueCodec(context.getSystem());
         this.applied = new CommittedState<>(
                 Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::logOmission);
-        if (behavior instanceof HostingBehavior host) {
+        if (behavior instanceof NestedBehaviorHost host) {
             connect(host);
         }
         this.timers = new RunningTimers<>(
@@ -137,10 +137,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
         Runnable overloaded =
                 OverloadCounters.of(context, setup.consistencyCheck().group().value());
-        this.limits = new ValueLimits(setup.settings(), LargeMessages.get(context.getSystem()));
+        this.limits = new EventAndReplySizeLimits(setup.settings(), LargeMessages.get(context.getSystem()));
         this.replies = newReplyBatcher(overloaded);
 
-        ActorRef<RaftNotice> notices = context.messageAdapter(RaftNotice.class, FromRaft::new);
+        ActorRef<StateMachineNotification> notices =
+                context.messageAdapter(StateMachineNotification.class, FromRaft::new);
         ActorRef<GroupStatus> raftStatus = context.messageAdapter(GroupStatus.class, FromRaftStatus::new);
         this.raft = context.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
 
@@ -148,14 +149,14 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.commands = new CommandEndpoint<>(setup, raft, codec, replies, this::holdsCommands, tracing, limits);
         this.clockCorrection = newClockCorrection(context, scheduler);
 
-        this.lineage = new ReplicaLineage(applied, setup.version(), this::passLineageToBehavior);
+        this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
         this.events = new EventEndpoint(context, raft, applied, setup.retention(), setup.clock(), lineage);
         this.snapshots = new Snapshotter(
                 setup.self(), setup.settings(), applied, context, events::whenRetained, raft::tell, setup.clock());
 
         this.requests =
                 new AdminRequestHandler(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
-        this.outdatedLeader = new OutdatedLeaderTransfer(setup.self(), applied, raft, context);
+        this.outdatedLeader = new OldVersionLeaderStepDown(setup.self(), applied, raft, context);
         this.repair = newStateRepair(context);
         this.reads = newReadEndpoint(overloaded);
 
@@ -169,12 +170,12 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     /** Gives the host of entities the clock and the protocol version of this replica. */
-    private void connect(HostingBehavior host) {
+    private void connect(NestedBehaviorHost host) {
         host.useClock(setup.clock());
         host.useVersion(setup.version());
         applied.attachHost(host, setup.version());
         if (!(behavior instanceof InterceptedBehavior)) { // The testkit reports the failure of an entity instead.
-            host.failures().ifPresent(HostingBehavior.Failures::isolate);
+            host.failures().ifPresent(NestedBehaviorHost.Failures::isolate);
         }
     }
 
@@ -188,7 +189,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private StateRepair newStateRepair(ActorContext<ReplicaInput> context) {
         return new StateRepair(
-                new ComparisonMessage.Participant(
+                new StateComparisonMessage.Participant(
                         setup.self(), setup.consistencyCheck().contact()),
                 setup.consistencyCheck(),
                 snapshots,
@@ -217,7 +218,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             ActorContext<ReplicaInput> context, TimerScheduler<ReplicaInput> scheduler) {
         return new ClockCorrection<>(
                 setup,
-                behavior instanceof HostingBehavior host ? host : null,
+                behavior instanceof NestedBehaviorHost host ? host : null,
                 commands,
                 this::holdsCommands,
                 context,
@@ -251,7 +252,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             try {
                 return new Replica<>(context, scheduler, setup, behavior, onSelfStop);
             } catch (Throwable thrown) { // Pekko would exit the JVM for a LinkageError from emptyState().
-                Throwable e = UserFailures.contain(thrown);
+                Throwable e = ApplicationExceptionPolicy.contain(thrown);
                 throw new IllegalStateException(
                         "The replica of " + setup.consistencyCheck().group().value() + " cannot start: " + e, e);
             }
@@ -313,7 +314,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     @Override
-    public Behavior<ReplicaInput> onPeerStarted(RaftNotice.PeerStarted started) {
+    public Behavior<ReplicaInput> onPeerStarted(StateMachineNotification.PeerStarted started) {
         comparison.peerStarted();
         return this;
     }
@@ -361,7 +362,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             try {
                 applied.apply(batch, commands.leadership());
             } catch (Throwable e) {
-                return halt("The committed entries " + batch, "applied", UserFailures.contain(e));
+                return halt("The committed entries " + batch, "applied", ApplicationExceptionPolicy.contain(e));
             }
             last = batch.last();
         }
@@ -390,7 +391,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 aware.onLineage(latest);
             }
         } catch (Throwable e) {
-            getContext().getLog().error("The onLineage method of the behavior failed", UserFailures.contain(e));
+            getContext()
+                    .getLog()
+                    .error("The onLineage method of the behavior failed", ApplicationExceptionPolicy.contain(e));
         }
     }
 
@@ -416,7 +419,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private void onTimerFired(TimerFired timer) {
-        Leadership<Command, Event, State> leadership = commands.leadership();
+        LeaderTermState<Command, Event, State> leadership = commands.leadership();
         if (leadership == null) {
             return; // The timer continues on the next leader.
         } else if (commands.isTransferring() || leadership.isFull() || repair.holdsRequests()) {
@@ -452,7 +455,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             applied.restore(restored.position(), restored.bytes());
         } catch (Throwable e) {
             return halt(
-                    "The snapshot of the state after index " + restored.index(), "restored", UserFailures.contain(e));
+                    "The snapshot of the state after index " + restored.index(),
+                    "restored",
+                    ApplicationExceptionPolicy.contain(e));
         }
         events.onRestored();
         repair.verification().end();
@@ -477,7 +482,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             }
         } catch (Throwable e) {
             return halt(
-                    "The state of the majority after index " + restored.index(), "installed", UserFailures.contain(e));
+                    "The state of the majority after index " + restored.index(),
+                    "installed",
+                    ApplicationExceptionPolicy.contain(e));
         }
         snapshots.onRestored(restored.index(), restored.bytes().lengthBytes());
         boolean wasEqual = applied.index() == beforeIndex && isEqual(before, applied.state());
@@ -495,12 +502,12 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         try {
             return Objects.equals(one, other);
         } catch (Throwable e) {
-            getContext().getLog().warn("The equals method of the state failed", UserFailures.contain(e));
+            getContext().getLog().warn("The equals method of the state failed", ApplicationExceptionPolicy.contain(e));
             return false;
         }
     }
 
-    private void onComparison(ComparisonMessage message) {
+    private void onComparison(StateComparisonMessage message) {
         message.dispatch(comparison, repair);
         if (!holdsCommands()) {
             commands.handleHeld();
@@ -524,7 +531,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onReadsReady(ReadsReady ready) {
-        Leadership<Command, Event, State> leadership = commands.leadership();
+        LeaderTermState<Command, Event, State> leadership = commands.leadership();
         if (leadership != null) {
             for (long ticket : ready.tickets()) {
                 if (ticket > 0) {
@@ -538,7 +545,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private Behavior<ReplicaInput> runReadyEffects() {
-        Leadership<Command, Event, State> leadership = commands.leadership();
+        LeaderTermState<Command, Event, State> leadership = commands.leadership();
         if (leadership == null) {
             return this;
         }
@@ -564,7 +571,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         try {
             speculative = applied.speculate(gained.uncommitted());
         } catch (Throwable e) {
-            return halt("The entries " + gained.uncommitted(), "applied", UserFailures.contain(e));
+            return halt("The entries " + gained.uncommitted(), "applied", ApplicationExceptionPolicy.contain(e));
         }
         long term = gained.term();
         commands.onElected(term);
@@ -582,7 +589,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 getContext().getLog(),
                 limits);
         lineage.giveToBehavior(speculative.lineage());
-        commands.onLeaderReady(new Leadership<>(term, speculative, behavior, parts));
+        commands.onLeaderReady(new LeaderTermState<>(term, speculative, behavior, parts));
         updateLineage();
         signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         comparison.leadershipGained(term);
@@ -615,7 +622,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private void endLeadership() {
-        Leadership<Command, Event, State> ended = commands.close(reads::refuse);
+        LeaderTermState<Command, Event, State> ended = commands.close(reads::refuse);
         updateLineage();
         if (ended != null) {
             signals.leadershipLost(ended.term());

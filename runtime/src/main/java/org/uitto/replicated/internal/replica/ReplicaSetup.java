@@ -13,9 +13,9 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.state.ReplicaSettings;
-import org.uitto.role.internal.AgreedVersion;
+import org.uitto.role.internal.AgreedProtocolVersion;
 import org.uitto.role.internal.RaftInput;
-import org.uitto.role.internal.RaftNotice;
+import org.uitto.role.internal.StateMachineNotification;
 
 /**
  * The parameters of a replica.
@@ -36,12 +36,12 @@ public record ReplicaSetup(
         ReplicaSettings settings,
         Function<NodeId, Optional<String>> contactOf,
         Supplier<List<String>> contacts,
-        Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
+        Function<ActorRef<StateMachineNotification>, Behavior<RaftInput>> raft,
         Props raftProps,
         LongSupplier clock,
         ConsistencyCheckSetup consistencyCheck,
         EventRetention retention,
-        AgreedVersion version,
+        AgreedProtocolVersion version,
         BooleanSupplier isNonMember) {
     /** Creates the setup for a member of a group that stays at the first protocol version. */
     public ReplicaSetup(
@@ -49,7 +49,7 @@ public record ReplicaSetup(
             ReplicaSettings settings,
             Function<NodeId, Optional<String>> contactOf,
             Supplier<List<String>> contacts,
-            Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
+            Function<ActorRef<StateMachineNotification>, Behavior<RaftInput>> raft,
             Props raftProps,
             LongSupplier clock,
             ConsistencyCheckSetup consistencyCheck,
@@ -64,7 +64,7 @@ public record ReplicaSetup(
                 clock,
                 consistencyCheck,
                 retention,
-                new AgreedVersion(),
+                new AgreedProtocolVersion(),
                 () -> false);
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.Timers;
@@ -82,7 +82,7 @@ final class RunningTimers<Command, State> {
             try {
                 update(state);
             } catch (Throwable e) {
-                log.error(KEY_FAILED, UserFailures.contain(e));
+                log.error(KEY_FAILED, ApplicationExceptionPolicy.contain(e));
             }
         }
     }
@@ -118,7 +118,7 @@ final class RunningTimers<Command, State> {
         } catch (Throwable e) {
             log.error(
                     "The timers method of the behavior failed; the running timers continue unchanged",
-                    UserFailures.contain(e));
+                    ApplicationExceptionPolicy.contain(e));
             return Optional.empty();
         }
     }
@@ -156,7 +156,7 @@ final class RunningTimers<Command, State> {
         try {
             return commandIfDue(key, speculative);
         } catch (Throwable e) {
-            log.error(KEY_FAILED, UserFailures.contain(e));
+            log.error(KEY_FAILED, ApplicationExceptionPolicy.contain(e));
             return Optional.empty();
         }
     }

@@ -2,7 +2,7 @@ package org.uitto.replicated.internal.replica;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.LogPosition;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
@@ -106,7 +106,7 @@ final class SignalDispatcher<State> {
         try {
             Inside.signal(handler, applied.state(), signal);
         } catch (Throwable e) {
-            log.error("The handler of signal {} failed", signal, UserFailures.contain(e));
+            log.error("The handler of signal {} failed", signal, ApplicationExceptionPolicy.contain(e));
         }
         timers.onSignal(applied.state(), signal);
     }

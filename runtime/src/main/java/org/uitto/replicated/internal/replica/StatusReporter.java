@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.codec.SkippedData;
+import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
@@ -23,7 +23,7 @@ final class StatusReporter<Event, State> {
     private final CommittedState<Event, State> applied;
     private final Snapshotter snapshots;
     private final StateRepair repair;
-    private final OutdatedLeaderTransfer outdatedLeader;
+    private final OldVersionLeaderStepDown outdatedLeader;
     private final List<GetReplicaStatus> pending = new ArrayList<>();
 
     /** @param requestRaftStatus requests Raft's status, which arrives at {@link #onRaftStatus} */
@@ -33,7 +33,7 @@ final class StatusReporter<Event, State> {
             CommittedState<Event, State> applied,
             Snapshotter snapshots,
             StateRepair repair,
-            OutdatedLeaderTransfer outdatedLeader) {
+            OldVersionLeaderStepDown outdatedLeader) {
         this.context = context;
         this.requestRaftStatus = requestRaftStatus;
         this.applied = applied;
@@ -53,7 +53,7 @@ final class StatusReporter<Event, State> {
      * snapshots too.
      */
     void replyWithStateError(GetStateError request) {
-        SkippedData skipped = applied.skipped();
+        UnknownDataTracker skipped = applied.skipped();
         request.replyTo()
                 .tell(repair.backupBlocker()
                         .orElse(skipped.isEmpty() ? "" : "Its classes cannot represent " + skipped + ". Update them."));
@@ -76,7 +76,7 @@ final class StatusReporter<Event, State> {
     }
 
     private ReplicaStatus status(GroupStatus group, String digest) {
-        SkippedData skipped = applied.skipped();
+        UnknownDataTracker skipped = applied.skipped();
         return new ReplicaStatus(
                 group.trouble()
                         .or(repair::error)

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.CommandHandler;
@@ -15,7 +15,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
@@ -30,8 +30,8 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.ReplicaSettings;
-import org.uitto.replicated.internal.state.ValueLimits;
 
 /**
  * Serves reads from this replica's committed state, on a leader or a follower. Each read waits until its index is
@@ -47,7 +47,7 @@ final class WaitingReads<Command, Event, State> {
     private final CommandHandler<Command, Event, State> commandHandler;
     private final ValueCodec codec;
     private final ReplicaSettings settings;
-    private final ValueLimits limits;
+    private final EventAndReplySizeLimits limits;
     private final LongSupplier clock;
     private final ReplyBatcher replies;
     private final PriorityQueue<Waiting> waiting =
@@ -63,7 +63,7 @@ final class WaitingReads<Command, Event, State> {
             CommandHandler<Command, Event, State> commandHandler,
             ValueCodec codec,
             ReplicaSettings settings,
-            ValueLimits limits,
+            EventAndReplySizeLimits limits,
             LongSupplier clock,
             Runnable overloaded) {
         this.applied = applied;
@@ -184,15 +184,15 @@ final class WaitingReads<Command, Event, State> {
             }
             return serve(batch, number, command, Inside.steps(effect));
         } catch (Throwable e) {
-            return rejected(batch, number, "The read failed: " + UserFailures.describe(e));
+            return rejected(batch, number, "The read failed: " + ApplicationExceptionPolicy.describe(e));
         }
     }
 
-    private CommandResult serve(ReadBatch batch, long number, Object command, List<Step<State>> steps)
+    private CommandResult serve(ReadBatch batch, long number, Object command, List<PostCommitSideEffect<State>> steps)
             throws CodecException {
         Optional<ActorRef<Object>> replyTo = ReplyTargets.of(command);
-        for (Step<State> step : steps) {
-            if (step instanceof Step.Reply<State> reply
+        for (PostCommitSideEffect<State> step : steps) {
+            if (step instanceof PostCommitSideEffect.Reply<State> reply
                     && replyTo.filter(reply.replyTo()::equals).isPresent()) {
                 return reply(batch, number, reply.messageFor(applied.state()));
             }

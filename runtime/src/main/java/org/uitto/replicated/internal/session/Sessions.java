@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
-import org.uitto.replicated.internal.protocol.ReplyWindow;
+import org.uitto.replicated.internal.protocol.SessionReplyCache;
 
 /**
  * The client sessions of a group (thesis §6.3): the commands that have taken effect and their replies, as long as a
@@ -32,12 +32,12 @@ public final class Sessions {
     private static final long MAX_LARGE_REPLY_BYTES = 64 << 20;
 
     private static final class Session {
-        final ReplyWindow replies;
+        final SessionReplyCache replies;
         final long expiryMillis;
         long lastTimeMillis;
         long owner = ProxyAddress.NO_OWNER;
 
-        Session(ReplyWindow replies, long expiryMillis, long lastTimeMillis) {
+        Session(SessionReplyCache replies, long expiryMillis, long lastTimeMillis) {
             this.replies = replies;
             this.expiryMillis = expiryMillis;
             this.lastTimeMillis = lastTimeMillis;
@@ -109,7 +109,7 @@ public final class Sessions {
             eldest.remove();
             latest = null;
         }
-        Session session = new Session(new ReplyWindow(0), opening.expiryMillis(), timeMillis);
+        Session session = new Session(new SessionReplyCache(0), opening.expiryMillis(), timeMillis);
         session.owner = opening.owner();
         byId.put(index, session);
         latestId = index;
@@ -220,7 +220,7 @@ public final class Sessions {
                 long id = input.readVarLong(true);
                 long expiryMillis = input.readVarLong(true);
                 long lastTimeMillis = input.readVarLong(true);
-                sessions.byId.put(id, new Session(ReplyWindow.read(input), expiryMillis, lastTimeMillis));
+                sessions.byId.put(id, new Session(SessionReplyCache.read(input), expiryMillis, lastTimeMillis));
                 sessions.latestId = id;
             }
             return sessions;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
 import org.uitto.log.EntryBatch;
@@ -27,12 +27,12 @@ import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.FailedEntities;
-import org.uitto.replicated.internal.behavior.GuardedBehavior;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.SchemaHistory;
-import org.uitto.replicated.internal.codec.SkippedData;
-import org.uitto.replicated.internal.codec.SkippedData.Extent;
-import org.uitto.replicated.internal.codec.TermSchemas;
+import org.uitto.replicated.internal.codec.UnknownDataTracker;
+import org.uitto.replicated.internal.codec.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.session.CommandEntry;
@@ -41,7 +41,7 @@ import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
-import org.uitto.role.internal.AgreedVersion;
+import org.uitto.role.internal.AgreedProtocolVersion;
 
 /**
  * The state machine of a replica: applies committed entries to the state and the sessions. A snapshot contains both.
@@ -59,15 +59,15 @@ public final class CommittedState<Event, State> {
     /** Events that are deserialized but not applied yet. Empty between calls. */
     private final List<Event> pendingEvents = new ArrayList<>();
 
-    private @Nullable HostingBehavior host;
-    private HostingBehavior.@Nullable Failures failures;
-    private AgreedVersion version = new AgreedVersion();
+    private @Nullable NestedBehaviorHost host;
+    private NestedBehaviorHost.@Nullable Failures failures;
+    private AgreedProtocolVersion version = new AgreedProtocolVersion();
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
     private State state;
     private Sessions sessions = new Sessions();
-    private TermSchemas schemas = TermSchemas.NONE;
+    private PerTermEventSchemas schemas = PerTermEventSchemas.NONE;
     private final SchemaHistory earlierSchemas = new SchemaHistory();
-    private SkippedData skipped = new SkippedData();
+    private UnknownDataTracker skipped = new UnknownDataTracker();
     private Lineage lineage = Lineage.UNKNOWN;
     private long index;
     private boolean isBroken;
@@ -111,7 +111,7 @@ public final class CommittedState<Event, State> {
     }
 
     /** Attaches the hosting behavior, which is then notified of events before they are applied. */
-    public void attachHost(HostingBehavior hosting, AgreedVersion agreed) {
+    public void attachHost(NestedBehaviorHost hosting, AgreedProtocolVersion agreed) {
         host = hosting;
         failures = hosting.failures().orElse(null);
         version = agreed;
@@ -155,7 +155,7 @@ public final class CommittedState<Event, State> {
     }
 
     /** Returns the data that was skipped and is missing from the state. */
-    public SkippedData skipped() {
+    public UnknownDataTracker skipped() {
         return skipped;
     }
 
@@ -195,7 +195,7 @@ public final class CommittedState<Event, State> {
      * @param leadership this node's leadership, if any; it supplies the precomputed state after each command that it
      *     has handled
      */
-    public void apply(EntryBatch batch, @Nullable Leadership<?, Event, State> leadership) throws CodecException {
+    public void apply(EntryBatch batch, @Nullable LeaderTermState<?, Event, State> leadership) throws CodecException {
         codec.beginBatch();
         try {
             applyEach(batch, leadership);
@@ -206,9 +206,10 @@ public final class CommittedState<Event, State> {
         }
     }
 
-    private void applyEach(EntryBatch batch, @Nullable Leadership<?, Event, State> leadership) throws CodecException {
+    private void applyEach(EntryBatch batch, @Nullable LeaderTermState<?, Event, State> leadership)
+            throws CodecException {
         boolean handledHere = leadership != null && batch.term() == leadership.term();
-        @Nullable Leadership<?, Event, State> handler = handledHere ? leadership : null;
+        @Nullable LeaderTermState<?, Event, State> handler = handledHere ? leadership : null;
         index = batch.firstIndex() - 1;
         enterTerm(batch.term());
         batch.payloads().forEach((kind, array, offset, length) -> {
@@ -271,7 +272,7 @@ public final class CommittedState<Event, State> {
         if (host != null && pendingEvents.size() > 1) {
             host.prefetch(state, pendingEvents);
         }
-        if (eventHandler instanceof GuardedBehavior.Replaying<State, Event> replaying) {
+        if (eventHandler instanceof DefensiveCopyBehavior.Replaying<State, Event> replaying) {
             state = replaying.applyAll(state, pendingEvents);
         } else {
             for (Event event : pendingEvents) {
@@ -350,7 +351,7 @@ public final class CommittedState<Event, State> {
         private final Map<Long, Long> openedSessions = new HashMap<>();
         private Lineage speculativeLineage = lineage;
         private State speculativeState = state;
-        private TermSchemas speculativeSchemas = schemas;
+        private PerTermEventSchemas speculativeSchemas = schemas;
         private long timeMillis = sessions.timeMillis();
         private long index;
 
@@ -381,7 +382,7 @@ public final class CommittedState<Event, State> {
     }
 
     /** Returns the state after applying the events in the rest of {@link #entry} to {@code before}. */
-    private State afterEvents(State before, TermSchemas writtenAs, long atIndex) throws CodecException {
+    private State afterEvents(State before, PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
         State after = before;
         while (!entry.end()) {
             after = after(after, event(writtenAs, atIndex));
@@ -391,7 +392,7 @@ public final class CommittedState<Event, State> {
 
     /** Reads the next event; empty if it comes from a newer version of the application. */
     @SuppressWarnings("unchecked")
-    private Optional<Event> event(TermSchemas writtenAs, long atIndex) throws CodecException {
+    private Optional<Event> event(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
         int start = entry.position();
         try {
             return Optional.of((Event) codec.read(entry, writtenAs.schemas(), partSkipper));
@@ -407,7 +408,7 @@ public final class CommittedState<Event, State> {
     }
 
     /** Offers the host the unreadable value between {@code start} and the position of {@link #entry}; see {@link ValueCodec} for its layout. */
-    private Optional<Object> placeholder(int start, TermSchemas writtenAs) {
+    private Optional<Object> placeholder(int start, PerTermEventSchemas writtenAs) {
         Input value = new Input(entry.getBuffer(), start, entry.position() - start);
         if (failures == null || value.readInt() != codec.kryoIdentifier()) {
             return Optional.empty();
@@ -451,7 +452,10 @@ public final class CommittedState<Event, State> {
             if (!skipped.isBehind()) {
                 throw e;
             }
-            skip(Extent.EVENTS, Omission.ofAnything("events that depend on those (" + UserFailures.describe(e) + ")"));
+            skip(
+                    Extent.EVENTS,
+                    Omission.ofAnything(
+                            "events that depend on those (" + ApplicationExceptionPolicy.describe(e) + ")"));
             return before;
         }
     }
@@ -464,7 +468,7 @@ public final class CommittedState<Event, State> {
     }
 
     /** Returns the schemas of the events in the term of {@link #index()}. */
-    public TermSchemas schemas() {
+    public PerTermEventSchemas schemas() {
         return schemas;
     }
 
@@ -481,13 +485,13 @@ public final class CommittedState<Event, State> {
                 metadata.get(EntryMetadata.LINEAGE).map(LineageFormat::ofBytes).orElse(lineage);
         Optional<byte[]> logSchemas = metadata.get(EntryMetadata.LOG_SCHEMAS);
         schemas = logSchemas.isEmpty()
-                ? TermSchemas.unknown(position.term())
-                : TermSchemas.ofBytes(logSchemas.get(), codec);
+                ? PerTermEventSchemas.unknown(position.term())
+                : PerTermEventSchemas.ofBytes(logSchemas.get(), codec);
         earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SCHEMAS), schemas, codec);
-        skipped = new SkippedData();
+        skipped = new UnknownDataTracker();
         index = position.index();
-        for (Omission omission :
-                SkippedData.omissions(metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
+        for (Omission omission : UnknownDataTracker.omissions(
+                metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
             Extent missing = omission.part().isEmpty()
                     ? Extent.EVENTS
                     : Extent.PARTS; // An unknown class means that whole events are missing.

@@ -4,13 +4,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -22,11 +22,11 @@ import org.uitto.replicated.internal.session.CommandOrigin;
 /** Runs the side effects of a command after its commit, and creates the reply for its proxy. Not thread-safe. */
 final class EffectRunner<Event, State> {
     private final ValueCodec codec;
-    private final ValueLimits limits;
+    private final EventAndReplySizeLimits limits;
     private final Logger log;
     private boolean stopRequested;
 
-    EffectRunner(ValueCodec codec, ValueLimits limits, Logger log) {
+    EffectRunner(ValueCodec codec, EventAndReplySizeLimits limits, Logger log) {
         this.codec = codec;
         this.limits = limits;
         this.log = log;
@@ -36,16 +36,16 @@ final class EffectRunner<Event, State> {
      * Returns the reply that is sent through the proxy: the first one addressed to the command's reply-to reference.
      */
     Optional<Object> replyFor(CommandOrigin origin, Effect<Event, State> effect, State after) {
-        for (Step<State> step : Inside.steps(effect)) {
+        for (PostCommitSideEffect<State> step : Inside.steps(effect)) {
             if (isReplyTo(origin, step)) {
-                return Optional.of(((Step.Reply<State>) step).messageFor(after));
+                return Optional.of(((PostCommitSideEffect.Reply<State>) step).messageFor(after));
             }
         }
         return Optional.empty();
     }
 
-    private boolean isReplyTo(CommandOrigin origin, Step<State> step) {
-        return step instanceof Step.Reply<State> reply
+    private boolean isReplyTo(CommandOrigin origin, PostCommitSideEffect<State> step) {
+        return step instanceof PostCommitSideEffect.Reply<State> reply
                 && Objects.equals(reply.replyTo(), origin.replyTo().orElse(null));
     }
 
@@ -53,28 +53,28 @@ final class EffectRunner<Event, State> {
     CommandResult run(HandledCommand<Event, State> handled) {
         @Nullable CommandResult result = handled.reply.orElse(null);
         boolean replied = false;
-        for (Step<State> step : Inside.steps(handled.effect)) {
+        for (PostCommitSideEffect<State> step : Inside.steps(handled.effect)) {
             try {
                 if (!replied && isReplyTo(handled.origin, step)) {
                     replied = true;
-                    result = result == null ? readOnlyReply(handled, (Step.Reply<State>) step) : result;
+                    result = result == null ? readOnlyReply(handled, (PostCommitSideEffect.Reply<State>) step) : result;
                 } else {
                     run(step, handled.stateAfter);
                 }
             } catch (Throwable e) {
                 log.error(
                         "An effect failed after its command was committed; the next ones still run",
-                        UserFailures.contain(e));
+                        ApplicationExceptionPolicy.contain(e));
             }
         }
         CommandOrigin origin = handled.origin;
         return result == null ? new Done(origin.number(), origin.header().attempt()) : result;
     }
 
-    private void run(Step<State> step, State state) {
-        if (step instanceof Step.Run<State> callback) {
+    private void run(PostCommitSideEffect<State> step, State state) {
+        if (step instanceof PostCommitSideEffect.Run<State> callback) {
             callback.callback().accept(state);
-        } else if (step instanceof Step.Reply<State> reply) {
+        } else if (step instanceof PostCommitSideEffect.Reply<State> reply) {
             reply.replyTo().tell(reply.messageFor(state));
         } else {
             stopRequested = true;
@@ -82,20 +82,20 @@ final class EffectRunner<Event, State> {
     }
 
     /** Computes the reply of a command without events. */
-    private CommandResult readOnlyReply(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
+    private CommandResult readOnlyReply(HandledCommand<Event, State> handled, PostCommitSideEffect.Reply<State> reply) {
         CommandOrigin origin = handled.origin;
         long attempt = origin.header().attempt();
         Object message;
         try {
             message = reply.messageFor(handled.stateAfter);
         } catch (Throwable thrown) {
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             log.error("The reply function of a command without events failed", e);
             return new Failed(
                     origin.number(),
                     attempt,
                     Failure.REJECTED,
-                    "Its reply function failed: " + UserFailures.describe(e));
+                    "Its reply function failed: " + ApplicationExceptionPolicy.describe(e));
         }
         if (origin.isLocal()) {
             return new RepliedLocally(origin.number(), attempt, message);

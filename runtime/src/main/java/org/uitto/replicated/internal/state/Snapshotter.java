@@ -16,7 +16,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.SnapshotOutcome;
-import org.uitto.replicated.internal.codec.SnapshotProbe;
+import org.uitto.replicated.internal.codec.StateSerializabilityCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -56,7 +56,7 @@ public final class Snapshotter {
     private final ActorContext<ReplicaInput> context;
     private final LongFunction<CompletableFuture<Void>> whenCompactable;
     private final Consumer<SnapshotTaken> raft;
-    private final SnapshotProbe probe;
+    private final StateSerializabilityCheck probe;
 
     private long bytesSinceSnapshot;
 
@@ -92,7 +92,7 @@ public final class Snapshotter {
         this.context = context;
         this.whenCompactable = whenCompactable;
         this.raft = raft;
-        this.probe = new SnapshotProbe(context.getSystem(), clock);
+        this.probe = new StateSerializabilityCheck(context.getSystem(), clock);
     }
 
     /**

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.uitto.failure.internal.UserFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 
@@ -45,7 +45,7 @@ final class FailSafeTracer implements CommandTracer {
         try {
             return step.get();
         } catch (Throwable thrown) {
-            Throwable e = UserFailures.contain(thrown);
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
             if (hasFailed.compareAndSet(false, true)) {
                 log.warn(
                         "Tracing a command failed in the sampler or span processor that was passed to"

@@ -49,7 +49,7 @@ public final class AdminOperations {
     }
 
     /** Periodically adds and removes random nodes, or makes the group agree on the current protocol version. */
-    public void startMembershipChanges(DiskLosses losses) {
+    public void startMembershipChanges(DataLossLimiter losses) {
         cluster.system().spawn("changes", Behaviors.<ChangeReply>ignore(), replyTo -> {
             SeededRandom random = cluster.world().random("times of changes of members");
             repeat(random, 2_000, generator -> {

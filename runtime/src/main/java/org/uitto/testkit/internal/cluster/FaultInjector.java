@@ -38,7 +38,7 @@ public final class FaultInjector {
     private final boolean recordsRaftSteps;
     private final Coverage coverage;
     private final boolean clocksAreTrusted;
-    private final DiskLosses losses;
+    private final DataLossLimiter losses;
     private final PendingCrashes pendingCrashes;
     private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
     private final Map<NodeId, CrashableNode> observers = new HashMap<>();
@@ -70,7 +70,7 @@ public final class FaultInjector {
         this.recordsRaftSteps = recordsRaftSteps;
         this.coverage = coverage;
         this.clocksAreTrusted = cluster.usesLeases();
-        this.losses = new DiskLosses(cluster);
+        this.losses = new DataLossLimiter(cluster);
         this.pendingCrashes = new PendingCrashes(world);
         this.crashPolicies =
                 node -> (point, isYoungLeader, crashPointNumber) -> pendingCrashes.due(node, point, crashPointNumber);
@@ -86,7 +86,7 @@ public final class FaultInjector {
         return counts;
     }
 
-    public DiskLosses losses() {
+    public DataLossLimiter losses() {
         return losses;
     }
 

@@ -16,7 +16,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.Finding.Kind;
+import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
 import org.uitto.testkit.internal.support.StateCorruptor;
 
 /** Polls the status of a run's replicas, and checks that replicas at the same applied index have the same state. */
@@ -82,7 +82,7 @@ public final class ReplicaMonitor {
                 && !status.stateDigest().isEmpty()
                 && !first.stateDigest().equals(status.stateDigest())) {
             world.fail(
-                    new Finding(
+                    new DetectedBug(
                             Kind.REPLICAS_DIFFER,
                             "The replicas of " + name + " differ after index " + status.appliedIndex()
                                     + ": the state of " + first.group().node() + " has digest " + first.stateDigest()
@@ -137,7 +137,7 @@ public final class ReplicaMonitor {
                 return;
             }
         }
-        throw new Finding(
+        throw new DetectedBug(
                 kind,
                 problem + " within " + limit.toSeconds() + " s after the last fault, among "
                         + cluster.invariants().committedConfiguration() + ": " + latest.values());

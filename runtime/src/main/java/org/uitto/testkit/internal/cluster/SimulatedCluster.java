@@ -54,18 +54,18 @@ import org.uitto.replicated.internal.proxy.ReplicaLocator;
 import org.uitto.replicated.internal.replica.Replica;
 import org.uitto.replicated.internal.replica.ReplicaSetup;
 import org.uitto.replicated.internal.state.ReplicaSettings;
-import org.uitto.role.internal.AgreedVersion;
-import org.uitto.role.internal.HistoryCheck;
+import org.uitto.role.internal.AgreedProtocolVersion;
+import org.uitto.role.internal.EventHistoryLossCheck;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.role.internal.RaftNotice;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RaftSetup;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.role.internal.StateMachineNotification;
 import org.uitto.testkit.NodeClock;
 import org.uitto.testkit.SimulatedNode;
 import org.uitto.testkit.SimulatedSystem;
@@ -234,13 +234,13 @@ public final class SimulatedCluster {
             Configuration firstMembers,
             LongSupplier wallClock,
             EventRetention keeping,
-            Optional<HistoryCheck> historyCheck) {}
+            Optional<EventHistoryLossCheck> historyCheck) {}
 
     /** Starts a node that is down. {@link RaftInvariants}, which assume a single history, watch it only if it was started another way before. */
     public void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, NodeSettings own) {
         SimulatedNode node = world.node(id);
         Optional<NodeInvariants> checker = Optional.ofNullable(checkers.get(id));
-        AgreedVersion version = new AgreedVersion();
+        AgreedProtocolVersion version = new AgreedProtocolVersion();
         ReplicaSetup setup = new ReplicaSetup(
                 id,
                 new ReplicaSettings(
@@ -314,8 +314,8 @@ public final class SimulatedCluster {
             NodeId id,
             NodeSettings own,
             Optional<NodeInvariants> checker,
-            AgreedVersion version,
-            ActorRef<RaftNotice> notices) {
+            AgreedProtocolVersion version,
+            ActorRef<StateMachineNotification> notices) {
         SimulatedNode node = world.node(id);
         return Behaviors.setup(context -> {
             LogSilencer.mute(context);
@@ -351,8 +351,8 @@ public final class SimulatedCluster {
             NodeId id,
             NodeSettings own,
             Optional<NodeInvariants> checker,
-            AgreedVersion version,
-            ActorRef<RaftNotice> notices,
+            AgreedProtocolVersion version,
+            ActorRef<StateMachineNotification> notices,
             ActorRef<NodeHub.Message> hub) {
         SimulatedNode node = world.node(id);
         RoleObserver observer = observers.apply(id);
@@ -372,9 +372,9 @@ public final class SimulatedCluster {
                         .and(own.historyCheck().map(RoleObserver.class::cast).orElse(RoleObserver.NONE))
                         .and(LogSilencer.ROLE),
                 index -> own.historyCheck().map(check -> check.isCopied(index)).orElse(isHistoryCopied));
-        Behavior<RaftInput> checked = checker.map(each -> InputTap.watched(raftSetup.behavior(), each))
+        Behavior<RaftInput> checked = checker.map(each -> NodeInputInterceptor.watched(raftSetup.behavior(), each))
                 .orElseGet(raftSetup::behavior);
-        return observer instanceof NodeObserver watcher ? InputTap.watched(checked, watcher) : checked;
+        return observer instanceof NodeObserver watcher ? NodeInputInterceptor.watched(checked, watcher) : checked;
     }
 
     /** Sends one node's messages over the simulated network. */

@@ -17,7 +17,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.LogView;
-import org.uitto.testkit.internal.invariants.ChangeInvariants.InvariantSink;
+import org.uitto.testkit.internal.invariants.ReconfigurationInvariants.InvariantSink;
 
 /**
  * The global view of what a group has written and committed, collected from all nodes. Checks Raft's safety properties

@@ -9,7 +9,7 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
-import org.uitto.testkit.internal.invariants.ChangeInvariants.InvariantSink;
+import org.uitto.testkit.internal.invariants.ReconfigurationInvariants.InvariantSink;
 
 /** The invariants of leaders (paper Figure 3: Election Safety), and of their view of their followers. */
 final class LeaderInvariants {

@@ -30,7 +30,7 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.testkit.SimulatedFault;
-import org.uitto.testkit.internal.invariants.ChangeInvariants.InvariantSink;
+import org.uitto.testkit.internal.invariants.ReconfigurationInvariants.InvariantSink;
 import org.uitto.testkit.internal.support.SimulatedCorruption;
 
 /**

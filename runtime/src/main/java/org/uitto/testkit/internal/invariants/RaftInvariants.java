@@ -23,7 +23,7 @@ public final class RaftInvariants {
     private final Consumer<AssertionError> violated;
     private final GroupLog log;
     private final LeaderInvariants leaders;
-    private final ChangeInvariants changes = new ChangeInvariants(this::require, this::hasOnDisk);
+    private final ReconfigurationInvariants changes = new ReconfigurationInvariants(this::require, this::hasOnDisk);
     private final Map<NodeId, NodeInvariants> checkers = new HashMap<>();
 
     /** The last checker from before a node's data loss, kept until the node has caught up. */
@@ -201,7 +201,7 @@ public final class RaftInvariants {
         return leaders;
     }
 
-    ChangeInvariants changes() {
+    ReconfigurationInvariants changes() {
         return changes;
     }
 

@@ -42,7 +42,7 @@ final class LedgerReader {
     private Optional<String> gap = Optional.empty();
 
     /** Starts to read from the first event. */
-    LedgerReader(OperatedCluster nodes, OperatorInvariants invariants, NodeId name, List<NodeId> contacts) {
+    LedgerReader(OperatorSimulationCluster nodes, OperatorInvariants invariants, NodeId name, List<NodeId> contacts) {
         this.world = nodes.world();
         this.system = nodes.system();
         this.invariants = invariants;

@@ -30,7 +30,7 @@ import org.uitto.backup.Restore;
 import org.uitto.backup.UnusableBackupException;
 import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.backup.internal.source.LogTail;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -46,20 +46,20 @@ import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.recovery.internal.RecoveryAgent.AgentSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.session.EntryTimes;
+import org.uitto.replicated.internal.session.CommandTimestampReader;
 import org.uitto.role.GroupStatus;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /**
  * Runs the production code of {@code backup}, {@code restore}, {@code recover}, {@code members} and {@code status} against an {@link
- * OperatedCluster}. Every method blocks, and the world runs meanwhile. The operator reaches every node that is up.
+ * OperatorSimulationCluster}. Every method blocks, and the world runs meanwhile. The operator reaches every node that is up.
  */
 final class OperatorCommands implements BackupCluster, Recovery.Access {
     private static final GroupId GROUP = SimulatedCluster.GROUP;
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
-    private final OperatedCluster nodes;
+    private final OperatorSimulationCluster nodes;
     private final ActorSystem<?> system;
     private final Platform platform;
     private final Path folder;
@@ -69,12 +69,12 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
     private int backupCount;
 
     /** Creates the commands, which write their backups to {@code folder}. */
-    OperatorCommands(OperatedCluster nodes, Path folder) {
+    OperatorCommands(OperatorSimulationCluster nodes, Path folder) {
         this.nodes = nodes;
         this.system = nodes.system();
         this.platform = Platform.of(system);
         this.folder = folder;
-        for (NodeId node : OperatedCluster.MACHINES) {
+        for (NodeId node : OperatorSimulationCluster.MACHINES) {
             keepers.put(
                     node,
                     nodes.spawn(
@@ -204,7 +204,8 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
     }
 
     private <T> CompletionStage<T> askReplica(NodeId node, Function<ActorRef<T>, ReplicaInput> request) {
-        return Stages.of(system, AskPattern.ask(replica(node), request::apply, REPLY_TIMEOUT, system.scheduler()));
+        return CompletionStageConverter.of(
+                system, AskPattern.ask(replica(node), request::apply, REPLY_TIMEOUT, system.scheduler()));
     }
 
     private ActorRef<ReplicaInput> replica(NodeId node) {
@@ -213,7 +214,7 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
 
     /** The production code joins futures directly, so it gets them only when they are complete. */
     private <T> CompletionStage<T> completed(CompletionStage<T> stage) {
-        CompletionStage<T> result = Stages.of(system, stage);
+        CompletionStage<T> result = CompletionStageConverter.of(system, stage);
         platform.join(result.handle((value, failure) -> true));
         return result;
     }
@@ -262,7 +263,7 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
 
     @Override
     public Optional<Instant> lastWritten(GroupId group, String contact, long lastIndex, Duration timeout) {
-        return LogTail.find(this, group, contact, lastIndex, timeout, EntryTimes::last);
+        return LogTail.find(this, group, contact, lastIndex, timeout, CommandTimestampReader::last);
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class OperatorSimulation {
 
     private static RaftSimulation.Report run(World world, Path folder) {
         OperatorInvariants invariants = new OperatorInvariants(world);
-        OperatedCluster nodes = new OperatedCluster(world, invariants);
+        OperatorSimulationCluster nodes = new OperatorSimulationCluster(world, invariants);
         OperatorCommands commands = new OperatorCommands(nodes, folder);
         SimulatedOperator operator = new SimulatedOperator(nodes, commands, invariants);
         SeededRandom random = world.random("actions");
@@ -78,7 +78,7 @@ public final class OperatorSimulation {
                 world.trace().hash(),
                 world.steps(),
                 world.nowNanos(),
-                OperatedCluster.MACHINES.size(),
+                OperatorSimulationCluster.MACHINES.size(),
                 invariants.leaderCount(),
                 invariants.acknowledgedCount(),
                 0,

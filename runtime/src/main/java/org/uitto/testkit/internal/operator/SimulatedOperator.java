@@ -52,10 +52,10 @@ final class SimulatedOperator {
     private static final Duration DOWNTIME = Duration.ofSeconds(2);
 
     private final World world;
-    private final OperatedCluster nodes;
+    private final OperatorSimulationCluster nodes;
     private final OperatorCommands commands;
     private final OperatorInvariants invariants;
-    private final LedgerUsers users;
+    private final LedgerClientsAndReaders users;
     private final SeededRandom random;
     private final List<Backup> backups = new ArrayList<>();
 
@@ -66,13 +66,13 @@ final class SimulatedOperator {
     private boolean hasAllEvents;
 
     /** Bootstraps the group. */
-    SimulatedOperator(OperatedCluster nodes, OperatorCommands commands, OperatorInvariants invariants) {
+    SimulatedOperator(OperatorSimulationCluster nodes, OperatorCommands commands, OperatorInvariants invariants) {
         this.world = nodes.world();
         this.nodes = nodes;
         this.commands = commands;
         this.invariants = invariants;
         this.random = world.random("operator");
-        this.users = new LedgerUsers(nodes, invariants);
+        this.users = new LedgerClientsAndReaders(nodes, invariants);
         rebuild();
         checkAll();
     }
@@ -429,11 +429,11 @@ final class SimulatedOperator {
     }
 
     private List<NodeId> anyMembers() {
-        return some(OperatedCluster.MACHINES, random.chance(0.75) ? 3 : random.chance(0.5) ? 1 : 5);
+        return some(OperatorSimulationCluster.MACHINES, random.chance(0.75) ? 3 : random.chance(0.5) ? 1 : 5);
     }
 
     private List<NodeId> others() {
-        return without(OperatedCluster.MACHINES, members);
+        return without(OperatorSimulationCluster.MACHINES, members);
     }
 
     private List<NodeId> oldNodes() {

@@ -13,9 +13,9 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
-import org.uitto.testkit.internal.cluster.Finding;
-import org.uitto.testkit.internal.cluster.Finding.Kind;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.testkit.internal.cluster.DetectedBug;
+import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
 import org.uitto.testkit.internal.support.ValueComparator;
 import org.uitto.testkit.internal.support.ValueComparator.Fingerprint;
 import org.uitto.testkit.internal.support.ValueFormatter;
@@ -30,7 +30,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
 
     private final String name;
     private final ValueComparator values;
-    private final Consumer<Finding> report;
+    private final Consumer<DetectedBug> report;
     private final Supplier<List<String>> replied;
     private final IntSupplier scheduledCount;
     private final IdentityHashMap<Object, TrackedState> known = new IdentityHashMap<>();
@@ -53,7 +53,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     HandlerChecker(
             String name,
             ValueComparator values,
-            Consumer<Finding> report,
+            Consumer<DetectedBug> report,
             Supplier<List<String>> replied,
             IntSupplier scheduledCount) {
         this.name = name;
@@ -69,14 +69,14 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     }
 
     /** Returns the listener for changes to the private copies that handlers get of a mutable state. */
-    StateGuard.Listener listener(boolean allowsMutableState) {
-        return new StateGuard.Listener() {
+    MutableStateCopier.Listener listener(boolean allowsMutableState) {
+        return new MutableStateCopier.Listener() {
             @Override
             public void stateChanged(
                     boolean byCommandHandler, Object message, Object before, Object changed, String field) {
                 if (byCommandHandler || !allowsMutableState) {
                     report.accept(
-                            new Finding(
+                            new DetectedBug(
                                     Kind.STATE_CHANGED,
                                     "The " + (byCommandHandler ? "command" : "event") + " handler of " + name
                                             + " changes the state, on " + ValueFormatter.text(message) + ", in " + field
@@ -92,7 +92,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
 
             @Override
             public void refused(String reason) {
-                report.accept(new Finding(Kind.STATE_CHANGED, reason));
+                report.accept(new DetectedBug(Kind.STATE_CHANGED, reason));
             }
         };
     }
@@ -120,7 +120,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
         State after = handler.apply(state, event);
         requireUnchanged(state, stateBefore, "The event handler of " + name + " changes the state, on " + description);
         if (!values.fingerprint(event).matches(eventBefore)) {
-            report.accept(new Finding(
+            report.accept(new DetectedBug(
                     Kind.STATE_CHANGED,
                     "The event handler of " + name + " changes the event " + eventBefore.text() + ": afterwards it is "
                             + ValueFormatter.text(event)
@@ -138,7 +138,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     void requireSame(Applied<Event, State> first, State again, String when) {
         if (!values.same(first.after(), again)) {
             report.accept(
-                    new Finding(
+                    new DetectedBug(
                             Kind.EVENT_HANDLER_NOT_DETERMINISTIC,
                             "The event handler of " + name + " is not deterministic: "
                                     + ValueFormatter.text(first.event()) + " applied to "
@@ -150,13 +150,13 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     }
 
     /** Returns a finding if any recent state was mutated after it was first seen. */
-    Optional<Finding> changedState() {
+    Optional<DetectedBug> changedState() {
         return remembered.stream()
                 .flatMap(state -> changedState(state, values.fingerprint(state)).stream())
                 .findFirst();
     }
 
-    private Optional<Finding> changedState(Object state, Fingerprint now) {
+    private Optional<DetectedBug> changedState(Object state, Fingerprint now) {
         return Optional.ofNullable(known.get(state))
                 .filter(earlier -> !earlier.print().matches(now))
                 .map(earlier -> changed(
@@ -179,8 +179,8 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
         }
     }
 
-    private static Finding changed(String problem, TrackedState earlier, String now) {
-        return new Finding(
+    private static DetectedBug changed(String problem, TrackedState earlier, String now) {
+        return new DetectedBug(
                 Kind.STATE_CHANGED,
                 problem + ": it was " + earlier.print().text() + " when " + earlier.source() + " and is now " + now
                         + ". Replicas keep several versions of a state. Do not change one that is declared @Immutable, or one"
@@ -193,7 +193,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
                 .findFirst()
                 .ifPresent(
                         each -> report.accept(
-                                new Finding(
+                                new DetectedBug(
                                         Kind.SIDE_EFFECT_BEFORE_COMMIT,
                                         "The command handler of " + name + " replies too early: the reply to " + command
                                                 + " was sent while the handler ran, before its event was committed on a majority. If this leader fails now, the client has a reply to a command that never took effect. Leave the reply to the effect: Effect().persist(...).thenReply(replyTo, state -> ...), or Effect().reply(replyTo, ...) if nothing is persisted.")));
@@ -202,7 +202,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     private void requireNoSideEffect(String command, int scheduledBefore) {
         if (scheduledCount.getAsInt() > scheduledBefore) {
             report.accept(
-                    new Finding(
+                    new DetectedBug(
                             Kind.SIDE_EFFECT_BEFORE_COMMIT,
                             "The command handler of " + name + " acts too early: on " + command
                                     + " it sent a message or started a task while it ran, before its event was committed on a majority. If this leader fails now, that side effect belongs to a command that never took effect. Leave it to the effect: Effect().persist(...).thenRun(state -> ...)."));

@@ -28,9 +28,9 @@ import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.AdminOperations;
+import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.FaultGenerator;
 import org.uitto.testkit.internal.cluster.FaultInjector;
-import org.uitto.testkit.internal.cluster.Finding;
 import org.uitto.testkit.internal.cluster.RandomPlan;
 import org.uitto.testkit.internal.cluster.ReplicaMonitor;
 import org.uitto.testkit.internal.cluster.RunPlan;
@@ -70,7 +70,7 @@ public final class RaftRun {
     /** The result of a run: a report or a finding. */
     private record Outcome(
             RunPlan plan,
-            Optional<Finding> finding,
+            Optional<DetectedBug> finding,
             Story story,
             @Nullable Report report) implements Shrinker.Run {}
 
@@ -117,7 +117,7 @@ public final class RaftRun {
 
     private static TestKitFailure failure(RunPlan generated, Outcome shortest) {
         String repeat = "RaftSimulation.replay(\"" + shortest.plan().token() + "\")";
-        Finding finding = shortest.finding().orElseThrow();
+        DetectedBug finding = shortest.finding().orElseThrow();
         return finding.toFailure("Raft", generated, shortest.plan(), shortest.story(), repeat);
     }
 
@@ -168,7 +168,7 @@ public final class RaftRun {
     }
 
     private void start(NodeId node) {
-        cluster.start(node, new RegisterStore());
+        cluster.start(node, new ReplicatedRegisters());
     }
 
     private RunPlan generatedPlan() {
@@ -180,7 +180,7 @@ public final class RaftRun {
             Report report = run(0);
             return new Outcome(generatedPlan(), Optional.empty(), story, report);
         } catch (SimulationFailure e) {
-            Finding finding = Finding.in(e);
+            DetectedBug finding = DetectedBug.in(e);
             story.noteForAll(world.nowNanos(), ValueFormatter.text(String.valueOf(finding.getMessage())));
             return new Outcome(generatedPlan(), Optional.of(finding), story, null);
         }
@@ -189,7 +189,7 @@ public final class RaftRun {
     private Report run(int operations) {
         try {
             return execute(operations);
-        } catch (Finding e) {
+        } catch (DetectedBug e) {
             throw new SimulationFailure(world, e);
         }
     }
@@ -225,7 +225,7 @@ public final class RaftRun {
         }
         areClientsRunning = false;
         replicas.awaitAgreement(RECOVERY_TIMEOUT);
-        return report(Finding.isUndecided(
+        return report(DetectedBug.isUndecided(
                 "Raft", new LinearizabilityChecker<>(new RegisterModel(), CHECK_STEPS).check(history.operations())));
     }
 
@@ -246,8 +246,8 @@ public final class RaftRun {
 
     private void awaitOperations(int count) {
         if (!world.runUntil(() -> history.endedCount() >= count, MAX_DURATION)) {
-            throw new Finding(
-                    Finding.Kind.NO_ANSWER,
+            throw new DetectedBug(
+                    DetectedBug.Kind.NO_ANSWER,
                     "Only " + history.endedCount() + " of " + count + " operations completed in "
                             + Durations.format(MAX_DURATION));
         }
@@ -264,8 +264,8 @@ public final class RaftRun {
                                 || client.isFinished(healedAtNanos)),
                 RECOVERY_TIMEOUT);
         if (!replied) {
-            throw new Finding(
-                    Finding.Kind.NO_ANSWER,
+            throw new DetectedBug(
+                    DetectedBug.Kind.NO_ANSWER,
                     "No replies within " + Durations.format(RECOVERY_TIMEOUT) + " after the last fault: "
                             + replicas.refresh().values());
         }

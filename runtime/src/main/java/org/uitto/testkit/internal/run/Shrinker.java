@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.internal.cluster.Finding;
+import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.RunPlan;
 
 /**
@@ -20,7 +20,7 @@ final class Shrinker<R> {
     interface Run {
         RunPlan plan();
 
-        Optional<Finding> finding();
+        Optional<DetectedBug> finding();
 
         Story story();
     }
@@ -47,7 +47,7 @@ final class Shrinker<R> {
 
     /** Returns the run of the smallest plan found that shows the same bug as {@code failed}. */
     static <R extends Run> R shortest(R failed, Function<RunPlan, R> runs) {
-        Finding finding = failed.finding().orElseThrow();
+        DetectedBug finding = failed.finding().orElseThrow();
         Shrinker<R> shrinker = new Shrinker<>(
                 failed.plan(),
                 failed,

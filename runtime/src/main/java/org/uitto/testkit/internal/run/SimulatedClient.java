@@ -16,7 +16,7 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.proxy.Read;
+import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.testkit.History;
 import org.uitto.testkit.RegisterModel;
 import org.uitto.testkit.SeededRandom;
@@ -137,7 +137,7 @@ public final class SimulatedClient {
         requestText = ValueFormatter.text(input);
         int level = input instanceof RegisterModel.Get ? (onlyByLease ? BY_LEASE : levels.below(13)) : 0;
         if (level < 5) {
-            return () -> ask(input, replyTo -> new RegisterStore.Execute(input, replyTo));
+            return () -> ask(input, replyTo -> new ReplicatedRegisters.Execute(input, replyTo));
         } else if (level < 8) {
             return () -> ask(input, replyTo -> read(Consistency.linearizable(), input, replyTo));
         } else if (level >= BY_LEASE) {
@@ -158,8 +158,8 @@ public final class SimulatedClient {
         });
     }
 
-    private static Read read(Consistency consistency, RegisterModel.Input input, ActorRef<String> replyTo) {
-        return new Read(consistency, new RegisterStore.Execute(input, replyTo));
+    private static ReadOnlyRequest read(Consistency consistency, RegisterModel.Input input, ActorRef<String> replyTo) {
+        return new ReadOnlyRequest(consistency, new ReplicatedRegisters.Execute(input, replyTo));
     }
 
     private <T> void send(

@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.History;
@@ -24,7 +24,7 @@ import org.uitto.testkit.Operation;
 import org.uitto.testkit.SequentialSemantics.Reply;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.Finding;
+import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.support.SentCommand;
 import org.uitto.testkit.internal.support.ValueComparator;
@@ -90,7 +90,7 @@ final class SimulatedClients<Command> {
             throw new IllegalStateException("Client " + client + " has not started");
         }
         PendingCommand pendingCommand = new PendingCommand(client);
-        CompletionStage<Object> result = Stages.direct(AskPattern.<Object, Object>ask(
+        CompletionStage<Object> result = CompletionStageConverter.direct(AskPattern.<Object, Object>ask(
                 proxy,
                 replyRef -> pendingCommand.register(command.apply(replyRef), replyRef),
                 TIMEOUT,
@@ -142,8 +142,8 @@ final class SimulatedClients<Command> {
             story.note(world.nowNanos(), Story.Kind.FAULT, client, "gets no reply to " + text + " (" + cause + ")");
             if (failure instanceof ReplicationException
                     && SERIALIZATION_FAILURE.matcher(cause).find()) {
-                world.fail(new Finding(
-                        Finding.Kind.NOT_SERIALIZABLE, "The command " + text + " fails: " + failure.getMessage()));
+                world.fail(new DetectedBug(
+                        DetectedBug.Kind.NOT_SERIALIZABLE, "The command " + text + " fails: " + failure.getMessage()));
             }
             if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
                 known.fail();

@@ -17,11 +17,11 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.BehaviorClasses;
-import org.uitto.replicated.internal.behavior.GuardedBehavior;
-import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
+import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.CommandGenerator;
 import org.uitto.testkit.Coverage;
@@ -37,9 +37,9 @@ import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.DetectedBug;
+import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
 import org.uitto.testkit.internal.cluster.FaultInjector;
-import org.uitto.testkit.internal.cluster.Finding;
-import org.uitto.testkit.internal.cluster.Finding.Kind;
 import org.uitto.testkit.internal.cluster.PlannedCommand;
 import org.uitto.testkit.internal.cluster.PlannedFault;
 import org.uitto.testkit.internal.cluster.RebalanceDriver;
@@ -93,7 +93,7 @@ final class TestKitRun<Command, Event, State> {
      */
     record Outcome<Event, State>(
             RunPlan plan,
-            Optional<Finding> finding,
+            Optional<DetectedBug> finding,
             Story story,
             int answeredCount,
             int unknownCount,
@@ -136,7 +136,7 @@ final class TestKitRun<Command, Event, State> {
 
     /** Returns the name of the application's class, also if the behavior hosts entities. */
     private static String nameOf(ReplicatedBehavior<?, ?, ?> behavior) {
-        List<Class<?>> hosted = behavior instanceof HostingBehavior host ? host.hostedClasses() : List.of();
+        List<Class<?>> hosted = behavior instanceof NestedBehaviorHost host ? host.hostedClasses() : List.of();
         Class<?> type = hosted.isEmpty() ? behavior.getClass() : hosted.get(0);
         return type.isAnonymousClass() ? type.getName() : type.getSimpleName();
     }
@@ -151,11 +151,11 @@ final class TestKitRun<Command, Event, State> {
 
     Outcome<Event, State> run() {
         boolean isUndecided = false;
-        Optional<Finding> finding = Optional.empty();
+        Optional<DetectedBug> finding = Optional.empty();
         try {
             isUndecided = execute();
-        } catch (SimulationFailure | Finding e) {
-            finding = Optional.of(rootCause(Finding.in(e)));
+        } catch (SimulationFailure | DetectedBug e) {
+            finding = Optional.of(rootCause(DetectedBug.in(e)));
         }
         return new Outcome<>(
                 plan,
@@ -217,7 +217,7 @@ final class TestKitRun<Command, Event, State> {
         settings.ending().ifPresent(this::runFinalScript);
         replicas.stopPolling();
         checkHandlersAtEnd();
-        return Finding.isUndecided(
+        return DetectedBug.isUndecided(
                 settings.name(), semantics.check(newBehavior(), values, clients.operations(), CHECK_STEPS));
     }
 
@@ -230,12 +230,14 @@ final class TestKitRun<Command, Event, State> {
     }
 
     private void requireSerializableState() {
-        BehaviorClasses.missingForLog(values.system(), newBehavior()).ifPresent(missing -> {
-            throw new Finding(Kind.NOT_SERIALIZABLE, "The events or commands of " + settings.name() + ": " + missing);
-        });
+        BehaviorSerializabilityCheck.missingForLog(values.system(), newBehavior())
+                .ifPresent(missing -> {
+                    throw new DetectedBug(
+                            Kind.NOT_SERIALIZABLE, "The events or commands of " + settings.name() + ": " + missing);
+                });
         State empty = Rehearsal.of(newBehavior()).emptyState();
         values.serializationError(empty).ifPresent(error -> {
-            throw new Finding(
+            throw new DetectedBug(
                     Kind.NOT_SERIALIZABLE,
                     "The state of " + settings.name() + " can't be serialized, so no snapshots can be taken: " + error
                             + ". The kit uses uitto.kryo and Pekko's serializers and serialization bindings from application.conf; ReplicatedTestKit.config(...) adds to them.");
@@ -244,12 +246,15 @@ final class TestKitRun<Command, Event, State> {
 
     private void start(NodeId node) {
         ReplicatedBehavior<Command, Event, State> behavior = newBehavior();
-        StateGuard guard = (behavior instanceof HostingBehavior host ? host.guard() : Optional.<StateGuard>empty())
-                .orElseGet(() -> StateGuard.exact(system.system()));
+        MutableStateCopier guard = (behavior instanceof NestedBehaviorHost host
+                        ? host.guard()
+                        : Optional.<MutableStateCopier>empty())
+                .orElseGet(() -> MutableStateCopier.exact(system.system()));
         if (settings.checksHandlers()) {
             guard.reportTo(checker.listener(settings.checks() == HandlerChecks.MUTABLE_STATE_ALLOWED));
         }
-        cluster.start(node, new InterceptedBehavior<>(GuardedBehavior.of(behavior, guard), new NodeHandlerHook(node)));
+        cluster.start(
+                node, new InterceptedBehavior<>(DefensiveCopyBehavior.of(behavior, guard), new NodeHandlerHook(node)));
     }
 
     private void startClient(int number) {
@@ -288,7 +293,9 @@ final class TestKitRun<Command, Event, State> {
         try {
             script.accept(new ScriptDriver<>(world, nodes, clients, faults, replicas, corruptor));
         } catch (AssertionError e) {
-            throw e instanceof Finding ? e : new Finding(Kind.SCRIPT_FAILED, "The script failed: " + e.getMessage(), e);
+            throw e instanceof DetectedBug
+                    ? e
+                    : new DetectedBug(Kind.SCRIPT_FAILED, "The script failed: " + e.getMessage(), e);
         }
     }
 
@@ -311,7 +318,7 @@ final class TestKitRun<Command, Event, State> {
         replicas.awaitAgreement(RECOVERY_TIMEOUT);
         isAfterFaults = true;
         if (!world.runUntil(() -> busyClients == 0, RECOVERY_TIMEOUT)) {
-            throw new Finding(Kind.NO_ANSWER, "Clients are still waiting although all faults are healed");
+            throw new DetectedBug(Kind.NO_ANSWER, "Clients are still waiting although all faults are healed");
         }
         toSend.forEach((number, left) -> {
             if (!left.isEmpty()) {
@@ -322,7 +329,7 @@ final class TestKitRun<Command, Event, State> {
         world.runUntil(() -> busyClients == 0, RECOVERY_TIMEOUT);
         gotReplyAfterFaults.forEach((client, gotReply) -> {
             if (!gotReply) {
-                throw new Finding(
+                throw new DetectedBug(
                         Kind.NO_ANSWER,
                         "Client c" + client
                                 + " got no reply although all faults were healed. Does the command handler of "
@@ -334,7 +341,7 @@ final class TestKitRun<Command, Event, State> {
     }
 
     /** Replaces an indirect symptom by the handler bug that caused it, if one can be found. */
-    private Finding rootCause(Finding finding) {
+    private DetectedBug rootCause(DetectedBug finding) {
         boolean isIndirect = finding.kind() == Kind.REPLICAS_DIFFER
                 || finding.kind() == Kind.NOT_LINEARIZABLE
                 || finding.kind() == Kind.NO_AGREEMENT;
@@ -343,8 +350,8 @@ final class TestKitRun<Command, Event, State> {
                 : finding;
     }
 
-    private Optional<Finding> findNondeterminism() {
-        List<Finding> found = new ArrayList<>();
+    private Optional<DetectedBug> findNondeterminism() {
+        List<DetectedBug> found = new ArrayList<>();
         reapply(settings, values, checker.applied(), "at the end of the run", found);
         return found.stream().findFirst();
     }
@@ -363,7 +370,7 @@ final class TestKitRun<Command, Event, State> {
             ValueComparator values,
             List<HandlerChecker.Applied<Event, State>> applied,
             String when,
-            List<Finding> found) {
+            List<DetectedBug> found) {
         ReplicatedBehavior<Command, Event, State> behavior = settings.factory().apply(values.system());
         Rehearsal<Command, Event, State> rehearsal = Rehearsal.of(behavior);
         HandlerChecker<Command, Event, State> checker =

@@ -18,7 +18,7 @@ import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
 import org.uitto.testkit.TestKitReport;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.Finding;
+import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.RunPlan;
 import org.uitto.testkit.internal.support.ValueComparator;
 
@@ -89,8 +89,8 @@ public final class TestKitRunner<Command, Event, State> {
         int askedCount = tally.answeredCount + tally.failureCount;
         if (settings.generator().isPresent() && tally.answeredCount * 100L < askedCount * MIN_REPLIED_PERCENT) {
             RunPlan plan = plan(lastSeed);
-            Finding finding = new Finding(
-                    Finding.Kind.NO_ANSWER,
+            DetectedBug finding = new DetectedBug(
+                    DetectedBug.Kind.NO_ANSWER,
                     "Only " + tally.answeredCount + " of " + askedCount + " commands for " + settings.name()
                             + " got a reply, so the runs prove nothing. Fix the cause, or generate more commands that"
                             + " succeed. The last failure: " + tally.lastFailure);
@@ -113,12 +113,12 @@ public final class TestKitRunner<Command, Event, State> {
         return new TestKitRun<>(settings, plan, semantics).run();
     }
 
-    private TestKitFailure failure(Finding finding, RunPlan original, TestKitRun.Outcome<Event, State> outcome) {
+    private TestKitFailure failure(DetectedBug finding, RunPlan original, TestKitRun.Outcome<Event, State> outcome) {
         writeDiagrams(original.seed(), outcome.story());
         return failure(finding, original, outcome.plan(), outcome.story());
     }
 
-    private TestKitFailure failure(Finding finding, RunPlan original, RunPlan shrunk, Story story) {
+    private TestKitFailure failure(DetectedBug finding, RunPlan original, RunPlan shrunk, Story story) {
         String replayCall = "replay(\"" + shrunk.token() + "\", ...)";
         return finding.toFailure(settings.name(), original, shrunk, story, replayCall);
     }
@@ -142,7 +142,7 @@ public final class TestKitRunner<Command, Event, State> {
         World world = World.ofSeed(firstSeed);
         ValueComparator values =
                 new ValueComparator(world.boot(settings.config()).system());
-        List<Finding> found = new ArrayList<>();
+        List<DetectedBug> found = new ArrayList<>();
         TestKitRun.reapply(settings, values, applied, "after all seeds had run", found);
         if (!found.isEmpty()) {
             RunPlan plan = plan(firstSeed);

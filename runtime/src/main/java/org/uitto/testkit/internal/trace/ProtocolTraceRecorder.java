@@ -27,7 +27,7 @@ import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.invariants.NodeObserver;
-import org.uitto.testkit.internal.run.RegisterStore;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.run.SimulatedClient;
 import org.uitto.testkit.internal.run.Workload;
 import org.uitto.testkit.internal.support.InjectedBug;
@@ -113,7 +113,7 @@ public final class ProtocolTraceRecorder {
     }
 
     private void start(NodeId node) {
-        cluster.start(node, new RegisterStore());
+        cluster.start(node, new ReplicatedRegisters());
     }
 
     private void startClient(SimulatedSystem system, String name) {

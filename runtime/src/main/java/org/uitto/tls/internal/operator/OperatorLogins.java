@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.tls.OperatorKeys;
 import org.uitto.tls.OperatorKeys.Proof;
 import org.uitto.tls.internal.operator.OperatorMessage.Authorized;
@@ -77,7 +77,7 @@ public final class OperatorLogins {
         if (known != null && System.nanoTime() - known.atNanos() < REUSE_NANOS) {
             return CompletableFuture.completedFuture(known.token());
         }
-        return Stages.of(system, Patterns.ask(gateway(node), new Identify(0), timeout))
+        return CompletionStageConverter.of(system, Patterns.ask(gateway(node), new Identify(0), timeout))
                 .thenComposeAsync(
                         identity -> ((ActorIdentity) identity)
                                 .getActorRef()
@@ -99,7 +99,7 @@ public final class OperatorLogins {
                     + " requires an operator's certificate, and this process can't sign with its key: "
                     + e.getMessage());
         }
-        return Stages.of(
+        return CompletionStageConverter.of(
                         system,
                         Patterns.askWithReplyTo(
                                 gateway(node), replyTo -> new Login(proof, Adapter.toTyped(replyTo)), LOGIN_TIMEOUT))

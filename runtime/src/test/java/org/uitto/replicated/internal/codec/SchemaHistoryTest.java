@@ -29,7 +29,7 @@ class SchemaHistoryTest {
         return codec.takeSchemas();
     }
 
-    private SchemaHistory restored(SchemaHistory from, TermSchemas latest) throws Exception {
+    private SchemaHistory restored(SchemaHistory from, PerTermEventSchemas latest) throws Exception {
         SchemaHistory restored = new SchemaHistory();
         restored.restore(Optional.of(from.toBytes()), latest, codec);
         return restored;
@@ -39,10 +39,10 @@ class SchemaHistoryTest {
     void aSnapshotKeepsTheSchemasOfEarlierTerms() throws Exception {
         ClassShapes some = some();
         SchemaHistory earlier = new SchemaHistory();
-        earlier.add(new TermSchemas(2, some, true));
-        earlier.add(new TermSchemas(3, ClassShapes.NONE, true));
-        earlier.add(new TermSchemas(5, some, true));
-        TermSchemas latest = new TermSchemas(7, some, true);
+        earlier.add(new PerTermEventSchemas(2, some, true));
+        earlier.add(new PerTermEventSchemas(3, ClassShapes.NONE, true));
+        earlier.add(new PerTermEventSchemas(5, some, true));
+        PerTermEventSchemas latest = new PerTermEventSchemas(7, some, true);
 
         SchemaHistory restored = restored(earlier, latest);
 
@@ -52,16 +52,16 @@ class SchemaHistoryTest {
 
     @Test
     void treatsTermsWithoutRecordedSchemasAsUnknown() throws Exception {
-        TermSchemas latest = new TermSchemas(40, some(), true);
+        PerTermEventSchemas latest = new PerTermEventSchemas(40, some(), true);
         SchemaHistory silent = new SchemaHistory();
         silent.restore(Optional.empty(), latest, codec);
         assertEquals(40, silent.firstTerm());
-        silent.restore(Optional.empty(), TermSchemas.unknown(40), codec);
+        silent.restore(Optional.empty(), PerTermEventSchemas.unknown(40), codec);
         assertEquals(41, silent.firstTerm());
 
         SchemaHistory many = new SchemaHistory();
         for (long term = 1; term < 40; term++) {
-            many.add(new TermSchemas(term, some(), true));
+            many.add(new PerTermEventSchemas(term, some(), true));
         }
         SchemaHistory newest = restored(many, latest);
         assertEquals(40 - newest.firstTerm() + 1, newest.with(latest).size());

@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 
 /** Tests the verdicts that replicas receive when their states are compared. */
 class ComparisonRoundTest {

@@ -99,8 +99,8 @@ class EventFeedTest {
      * A stub of other nodes that have all events from {@code oldest} on. Their pages may start before the requested
      * index.
      */
-    private EventPages others(long oldest) {
-        return new EventPages() {
+    private EventPageSource others(long oldest) {
+        return new EventPageSource() {
             @Override
             public CompletionStage<EventPage> from(long index) {
                 long first = Math.max(oldest, index - 2);
@@ -119,7 +119,7 @@ class EventFeedTest {
         };
     }
 
-    private ActorRef<EventFeed.Input> feed(String id, EventPages others) {
+    private ActorRef<EventFeed.Input> feed(String id, EventPageSource others) {
         EventRetention retention = new EventRetention(true, Optional.empty(), id, Optional.of(others));
         return KIT.spawn(EventFeed.create(new FeedSetup(raft(), retention, () -> 0)));
     }
@@ -241,7 +241,7 @@ class EventFeedTest {
         baseIndex = 30;
         CompletableFuture<EventPage> answer = new CompletableFuture<>();
         CompletableFuture<Long> question = new CompletableFuture<>();
-        ActorRef<EventFeed.Input> feed = feed("silent", new EventPages() {
+        ActorRef<EventFeed.Input> feed = feed("silent", new EventPageSource() {
             @Override
             public CompletionStage<EventPage> from(long index) {
                 question.complete(index);
@@ -269,7 +269,7 @@ class EventFeedTest {
     @Test
     void continuesFromItsOwnLogIfNoOtherNodeReplies() throws Exception {
         baseIndex = 30;
-        ActorRef<EventFeed.Input> feed = feed("alone", new EventPages() {
+        ActorRef<EventFeed.Input> feed = feed("alone", new EventPageSource() {
             @Override
             public CompletionStage<EventPage> from(long index) {
                 return CompletableFuture.failedFuture(new TimeoutException("as asked"));
@@ -298,7 +298,7 @@ class EventFeedTest {
     void retriesIfNoOtherNodeRepliesAtFirst() {
         baseIndex = 30;
         AtomicBoolean isReachable = new AtomicBoolean();
-        ActorRef<EventFeed.Input> feed = feed("retried", new EventPages() {
+        ActorRef<EventFeed.Input> feed = feed("retried", new EventPageSource() {
             @Override
             public CompletionStage<EventPage> from(long index) {
                 return isReachable.getAndSet(true)
@@ -325,7 +325,7 @@ class EventFeedTest {
     void retriesIfOnlyANodeWithoutTheEventsRepliesAtFirst() {
         baseIndex = 30;
         AtomicBoolean knowsAllMembers = new AtomicBoolean();
-        ActorRef<EventFeed.Input> feed = feed("unconfirmed", new EventPages() {
+        ActorRef<EventFeed.Input> feed = feed("unconfirmed", new EventPageSource() {
             @Override
             public CompletionStage<EventPage> from(long index) {
                 return others(knowsAllMembers.getAndSet(true) ? 1 : 31).from(index);

@@ -21,13 +21,13 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.Lineages;
 import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
-import org.uitto.replicated.internal.protocol.PageOrigin;
+import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
-import org.uitto.replicated.internal.protocol.SourcedPage;
 
 /** Tests which replica is asked for events when some are lagging, unreachable or of another history. */
 class LocalFirstEventPagesTest {
@@ -141,7 +141,7 @@ class LocalFirstEventPagesTest {
                             : new EventPage(first, lastIndex, 1, ByteString.fromString(name));
                     request.replyTo()
                             .unsafeUpcast()
-                            .tell(new SourcedPage(page, new PageOrigin(lineage, hasLeader, false)));
+                            .tell(new EventPageWithSender(page, new EventPageSenderInfo(lineage, hasLeader, false)));
                     return Behaviors.same();
                 }),
                 name);

@@ -32,13 +32,6 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.Lineages;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotOffer;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -62,6 +55,13 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -315,7 +315,8 @@ class ReplicatedSerializationTest {
     void aLineageFollowsTheLayoutOfVersion2() throws KryoSerializationException {
         String lineage = "2c" + "0000006f" + "00".repeat(40);
         LeaderInfo leader = new LeaderInfo(0, Optional.empty(), List.of(), false, Optional.of(Lineages.ORIGINAL));
-        SourcedPage page = new SourcedPage(EventPage.empty(1), new PageOrigin(Lineages.ORIGINAL, true, false));
+        EventPageWithSender page =
+                new EventPageWithSender(EventPage.empty(1), new EventPageSenderInfo(Lineages.ORIGINAL, true, false));
 
         check.golden(leader, 144, "808000" + "0000" + lineage);
         check.golden(new ReadResults(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);

@@ -210,12 +210,12 @@ final class ProxyHarness implements AutoCloseable {
     }
 
     CompletableFuture<String> read(Consistency consistency) {
-        return ask(replyTo -> new Read(consistency, new Words.Recall(replyTo)));
+        return ask(replyTo -> new ReadOnlyRequest(consistency, new Words.Recall(replyTo)));
     }
 
     /** Sends a read without waiting for the reply. */
     void tellRead(Consistency consistency) {
-        proxy.tell(new Read(
+        proxy.tell(new ReadOnlyRequest(
                 consistency, new Words.Recall(kit.<String>createTestProbe().getRef())));
     }
 

@@ -44,7 +44,7 @@ class ProxyMailboxTest {
                         assertTrue(release.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
                         if (message instanceof Words.Say say) {
                             say.replyTo().tell(say.word());
-                        } else if (message instanceof Read read) {
+                        } else if (message instanceof ReadOnlyRequest read) {
                             ((Words.Recall) read.command()).replyTo().tell("all");
                         } else {
                             others.getRef().tell(message);
@@ -63,7 +63,7 @@ class ProxyMailboxTest {
             Overloaded refused = overloaded(say(kit, proxy, "four"));
             overloaded(AskPattern.<Object, String>ask(
                             proxy,
-                            replyTo -> new Read(Consistency.local(), new Words.Recall(replyTo)),
+                            replyTo -> new ReadOnlyRequest(Consistency.local(), new Words.Recall(replyTo)),
                             TIMEOUT,
                             kit.scheduler())
                     .toCompletableFuture());

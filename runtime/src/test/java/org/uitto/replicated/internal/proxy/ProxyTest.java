@@ -41,7 +41,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
-import org.uitto.replicated.internal.protocol.StreamResults;
+import org.uitto.replicated.internal.protocol.StreamedCommandResults;
 import org.uitto.replicated.internal.replica.Words;
 
 /** Tests how a proxy finds the leader, batches and retries commands, and reports outcomes to callers. */
@@ -462,7 +462,7 @@ class ProxyTest {
 
     @Test
     void reportsResultsToAStreamByTicket() throws Exception {
-        TestProbe<StreamResults> stream = harness.kit.createTestProbe();
+        TestProbe<StreamedCommandResults> stream = harness.kit.createTestProbe();
         TestProbe<String> shared = harness.kit.createTestProbe();
         harness.announceLeader(1, "x");
         List<Object> commands = IntStream.range(0, 12)
@@ -470,18 +470,19 @@ class ProxyTest {
                 .toList();
 
         harness.inbox.tell(new ProxyInput.StreamedCommands(commands, 40, stream.getRef()));
-        StreamResults refused = stream.receiveMessage(ProxyHarness.TIMEOUT);
+        StreamedCommandResults refused = stream.receiveMessage(ProxyHarness.TIMEOUT);
         CommandBatch batch = harness.batchAt("x");
         harness.answer(harness.replied(first(batch) + 1, "one"), harness.replied(first(batch), "zero"));
-        StreamResults answered = stream.receiveMessage(ProxyHarness.TIMEOUT);
+        StreamedCommandResults answered = stream.receiveMessage(ProxyHarness.TIMEOUT);
 
         assertEquals(
                 List.of(50L, 51L),
                 refused.results().stream()
-                        .map(StreamResults.StreamResult::ticket)
+                        .map(StreamedCommandResults.StreamResult::ticket)
                         .toList());
         assertEquals(
-                List.of(new StreamResults.Reply(41, "one"), new StreamResults.Reply(40, "zero")), answered.results());
+                List.of(new StreamedCommandResults.Reply(41, "one"), new StreamedCommandResults.Reply(40, "zero")),
+                answered.results());
         shared.expectNoMessage(Duration.ofMillis(20));
     }
 

@@ -33,8 +33,8 @@ import org.uitto.replicated.internal.replica.ReplicaHarness;
 import org.uitto.replicated.internal.replica.Words;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
-import org.uitto.role.internal.RaftNotice.ReadsReady;
-import org.uitto.role.internal.RaftNotice.SnapshotRestored;
+import org.uitto.role.internal.StateMachineNotification.ReadsReady;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 
 /** Tests reads that any replica may serve: the proxy's requests, and when a replica replies (thesis §6.4). */
 class ReadsTest {

@@ -28,20 +28,20 @@ import org.junit.jupiter.api.Test;
 import org.uitto.replicated.ReplicatedFlow;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
-import org.uitto.replicated.internal.protocol.StreamResults;
+import org.uitto.replicated.internal.protocol.StreamedCommandResults;
 
 /** Tests a stream of commands, with a test probe as the proxy. */
 class ReplicatedFlowTest {
     private record Add(int number, ActorRef<Integer> replyTo) {}
 
     /** A received command, and the stream that awaits its result. */
-    private record Received(Add command, long ticket, ActorRef<StreamResults> stream) {
+    private record Received(Add command, long ticket, ActorRef<StreamedCommandResults> stream) {
         void reply(int reply) {
-            stream.tell(new StreamResults(List.of(new StreamResults.Reply(ticket, reply))));
+            stream.tell(new StreamedCommandResults(List.of(new StreamedCommandResults.Reply(ticket, reply))));
         }
 
         void fail(ReplicationException reason) {
-            stream.tell(new StreamResults(List.of(new StreamResults.Failure(ticket, reason))));
+            stream.tell(new StreamedCommandResults(List.of(new StreamedCommandResults.Failure(ticket, reason))));
         }
     }
 
@@ -112,8 +112,9 @@ class ReplicatedFlowTest {
 
         assertEquals(100, first.commands().size());
         first.stream()
-                .tell(new StreamResults(IntStream.range(0, 100)
-                        .<StreamResults.StreamResult>mapToObj(i -> new StreamResults.Reply(first.firstTicket() + i, i))
+                .tell(new StreamedCommandResults(IntStream.range(0, 100)
+                        .<StreamedCommandResults.StreamResult>mapToObj(
+                                i -> new StreamedCommandResults.Reply(first.firstTicket() + i, i))
                         .toList()));
         assertEquals(100, result(replies).size());
     }

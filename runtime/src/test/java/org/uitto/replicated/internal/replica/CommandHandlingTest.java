@@ -28,7 +28,7 @@ import org.uitto.replicated.internal.replica.Words.Act;
 import org.uitto.replicated.internal.replica.Words.Memory;
 import org.uitto.replicated.internal.replica.Words.Said;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
-import org.uitto.role.internal.RaftNotice.ReadsReady;
+import org.uitto.role.internal.StateMachineNotification.ReadsReady;
 
 /** Tests commands on a leader: their effects, limits and failures. */
 class CommandHandlingTest {

@@ -48,8 +48,8 @@ import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.replicated.internal.state.Leadership;
-import org.uitto.replicated.internal.state.Leadership.LeadershipSetup;
+import org.uitto.replicated.internal.state.LeaderTermState;
+import org.uitto.replicated.internal.state.LeaderTermState.LeadershipSetup;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 
 /**
@@ -149,7 +149,7 @@ public class CommandPathBenchmark {
     }
 
     private Payloads handleBatch() {
-        Leadership<Words.Say, Words.Said, Long> leadership = new Leadership<>(
+        LeaderTermState<Words.Say, Words.Said, Long> leadership = new LeaderTermState<>(
                 1,
                 new SpeculativeState<>(0L, Set.of(), Map.of(), TIME_MILLIS, Lineage.UNKNOWN),
                 tally,

@@ -46,10 +46,10 @@ import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Propose;
-import org.uitto.role.internal.RaftNotice;
-import org.uitto.role.internal.RaftNotice.Committed;
-import org.uitto.role.internal.RaftNotice.LeaderChanged;
-import org.uitto.role.internal.RaftNotice.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.role.internal.StateMachineNotification.Committed;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
 
 /** Runs one replica of {@link Words}. The test acts as the Raft layer below it and as the proxies above it. */
 public final class ReplicaHarness implements AutoCloseable {
@@ -75,7 +75,7 @@ public final class ReplicaHarness implements AutoCloseable {
     final List<String> signals = new CopyOnWriteArrayList<>();
     final ValueCodec codec = new ValueCodec(kit.system());
     public final ActorRef<ReplicaInput> replica;
-    public final ActorRef<RaftNotice> notices;
+    public final ActorRef<StateMachineNotification> notices;
 
     private long nextIndex = 1;
     private long nextNumber = 1;
@@ -92,7 +92,7 @@ public final class ReplicaHarness implements AutoCloseable {
     }
 
     ReplicaHarness(ReplicaSettings settings, ConsistencyCheckSetup comparing) throws Exception {
-        CompletableFuture<ActorRef<RaftNotice>> given = new CompletableFuture<>();
+        CompletableFuture<ActorRef<StateMachineNotification>> given = new CompletableFuture<>();
         ReplicaSetup parts = new ReplicaSetup(
                 new NodeId("a"),
                 settings,

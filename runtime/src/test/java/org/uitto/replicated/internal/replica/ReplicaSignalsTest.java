@@ -13,8 +13,8 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.internal.session.Sessions;
-import org.uitto.role.internal.RaftNotice.LogRecovered;
-import org.uitto.role.internal.RaftNotice.SnapshotRestored;
+import org.uitto.role.internal.StateMachineNotification.LogRecovered;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 
 /** Tests which state a behavior receives with each replica signal. */
 class ReplicaSignalsTest {

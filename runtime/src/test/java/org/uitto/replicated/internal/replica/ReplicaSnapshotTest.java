@@ -31,9 +31,9 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
-import org.uitto.role.internal.RaftNotice;
-import org.uitto.role.internal.RaftNotice.SnapshotEnded;
-import org.uitto.role.internal.RaftNotice.SnapshotRestored;
+import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.role.internal.StateMachineNotification.SnapshotEnded;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 
 /** Tests when a replica takes a snapshot, and how it installs one. */
 class ReplicaSnapshotTest {
@@ -171,7 +171,7 @@ class ReplicaSnapshotTest {
         harness.committed(harness.entryOf(1, "one"));
         SnapshotTaken inProgress = taken();
 
-        harness.notices.tell(new RaftNotice.ParticipationEnded("its disk has failed"));
+        harness.notices.tell(new StateMachineNotification.ParticipationEnded("its disk has failed"));
         harness.committed(harness.entryOf(1, "two"));
         status();
 

@@ -39,11 +39,11 @@ import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.StateMachineFailed;
-import org.uitto.role.internal.RaftNotice.LeaderChanged;
-import org.uitto.role.internal.RaftNotice.LeadershipGained;
-import org.uitto.role.internal.RaftNotice.LogRecovered;
-import org.uitto.role.internal.RaftNotice.ParticipationEnded;
-import org.uitto.role.internal.RaftNotice.ReadsReady;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification.LogRecovered;
+import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
+import org.uitto.role.internal.StateMachineNotification.ReadsReady;
 
 /** Tests which messages a replica sends, and when. */
 class ReplicaTest {

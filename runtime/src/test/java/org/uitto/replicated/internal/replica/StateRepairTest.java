@@ -26,12 +26,6 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.Statuses;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
-import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotOffer;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -43,15 +37,21 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.role.internal.RaftInput.GetSnapshot;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.ReplaceState;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
-import org.uitto.role.internal.RaftNotice.SnapshotInUse;
-import org.uitto.role.internal.RaftNotice.SnapshotRestored;
-import org.uitto.role.internal.RaftNotice.StateReplaced;
+import org.uitto.role.internal.StateMachineNotification.SnapshotInUse;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
+import org.uitto.role.internal.StateMachineNotification.StateReplaced;
 
 /** Tests how a replica repairs its diverged state, and how it helps other replicas repair theirs. */
 class StateRepairTest {
@@ -85,7 +85,7 @@ class StateRepairTest {
         harness.replica.tell(new Comparison(new ComparisonResult(index, Verdict.DIFFERS, List.of(OTHER))));
     }
 
-    private void assertSent(ComparisonMessage message) throws InterruptedException {
+    private void assertSent(StateComparisonMessage message) throws InterruptedException {
         assertEquals(
                 new Sent(OTHER.contact(), new Comparison(message)), sent.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }

@@ -15,8 +15,8 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.ReplicaSettings;
-import org.uitto.replicated.internal.state.ValueLimits;
 
 /** Tests the reply size limits for clients that support chunking, and for clients of release 0.1, which do not. */
 class ValueLimitsTest {
@@ -25,7 +25,8 @@ class ValueLimitsTest {
             new ReplicaSettings(10, 1 << 20, 1_000, 1_000, 1 << 20, Duration.ofHours(1), 10);
 
     private final ValueCodec codec = new ValueCodec(KIT.system());
-    private final ValueLimits limits = new ValueLimits(SETTINGS, LargeMessages.get(KIT.system()));
+    private final EventAndReplySizeLimits limits =
+            new EventAndReplySizeLimits(SETTINGS, LargeMessages.get(KIT.system()));
 
     @AfterAll
     static void stop() {

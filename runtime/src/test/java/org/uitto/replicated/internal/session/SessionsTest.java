@@ -18,7 +18,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
-import org.uitto.replicated.internal.protocol.ReplyWindow;
+import org.uitto.replicated.internal.protocol.SessionReplyCache;
 
 /** Tests how long a group keeps client sessions and their replies. */
 class SessionsTest {
@@ -39,7 +39,7 @@ class SessionsTest {
     }
 
     private boolean isEvicted(long session, long number) {
-        return ReplyWindow.isEvicted(
+        return SessionReplyCache.isEvicted(
                 ByteString.fromArrayUnsafe(sessions.reply(session, number).orElseThrow()));
     }
 
@@ -72,14 +72,14 @@ class SessionsTest {
     @Test
     void tracksLargeReplyBytesAcrossASnapshot() {
         byte[] large = new byte[300 * 1024];
-        ReplyWindow window = new ReplyWindow(1);
+        SessionReplyCache window = new SessionReplyCache(1);
         window.put(1, large);
         window.put(2, REPLY);
         window.put(3, large);
         Output output = new Output(1024, -1);
         window.write(output);
 
-        ReplyWindow restored = ReplyWindow.read(new Input(output.toBytes()));
+        SessionReplyCache restored = SessionReplyCache.read(new Input(output.toBytes()));
 
         assertEquals(2L * large.length, restored.largeBytes());
         assertEquals(large.length, restored.evictLarge(1));
@@ -196,7 +196,7 @@ class SessionsTest {
     void aReplyWindowBehavesLikeAMap() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            ReplyWindow window = new ReplyWindow(1);
+            SessionReplyCache window = new SessionReplyCache(1);
             TreeMap<Long, byte[]> naive = new TreeMap<>();
             long first = 1;
             for (int step = 0; step < 200; step++) {
@@ -217,7 +217,7 @@ class SessionsTest {
         }
     }
 
-    private static void assertSame(Map<Long, byte[]> naive, ReplyWindow window, long first) {
+    private static void assertSame(Map<Long, byte[]> naive, SessionReplyCache window, long first) {
         for (long number = Math.max(0, first - 5); number < first + 60; number++) {
             assertEquals(naive.containsKey(number), window.contains(number));
             if (window.contains(number)) {

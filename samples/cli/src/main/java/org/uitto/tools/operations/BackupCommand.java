@@ -43,7 +43,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "GROUP|all",
-            completionCandidates = AllGroups.class,
+            completionCandidates = AllGroupsArgument.class,
             description = "The group; \"all\" for all groups of the cluster.")
     private String group = "";
 
@@ -90,14 +90,14 @@ public final class BackupCommand implements Callable<Integer> {
     public Integer call() {
         List<String> groups = group.equals("all")
                 ? List.of()
-                : List.of(new GroupConverter().convert(group).value());
+                : List.of(new GroupArgumentParser().convert(group).value());
         Schedule periodic = schedule;
         if (periodic != null && (since != null || !(periodic.minutes >= 0.001) || periodic.keep < 1)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--every must be more than 0 minutes, --keep must be at least 1, and neither can be combined with --since.");
         }
-        if (BackupPipe.isPipe(file)) {
+        if (PipedBackupTempFile.isPipe(file)) {
             return toPipe(groups);
         }
         return cluster.withClient(raft -> periodic == null
@@ -115,12 +115,12 @@ public final class BackupCommand implements Callable<Integer> {
         if (since != null || schedule != null) {
             throw new ParameterException(
                     spec.commandLine(), "--since and --every need files in a folder, and don't work with a pipe.");
-        } else if (BackupPipe.isStandardStream(file) && Terminal.isOutput()) {
+        } else if (PipedBackupTempFile.isStandardStream(file) && Terminal.isOutput()) {
             throw new ParameterException(
                     spec.commandLine(), "Standard output is a terminal. Redirect it, or name a file for the backup.");
         }
-        try (BackupPipe pipe = BackupPipe.open(file)) {
-            if (BackupPipe.isStandardStream(file)) {
+        try (PipedBackupTempFile pipe = PipedBackupTempFile.open(file)) {
+            if (PipedBackupTempFile.isStandardStream(file)) {
                 pipe.reserveStandardOutput();
             }
             return cluster.withClient(
@@ -128,11 +128,12 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private int create(Raft raft, Wanted request, @Nullable BackupPipe pipe) {
+    private int create(Raft raft, Wanted request, @Nullable PipedBackupTempFile pipe) {
         Path name = pipe == null ? request.file() : file;
         PrintWriter err = spec.commandLine().getErr();
-        PrintWriter out =
-                BackupPipe.isStandardStream(name) ? err : spec.commandLine().getOut();
+        PrintWriter out = PipedBackupTempFile.isStandardStream(name)
+                ? err
+                : spec.commandLine().getOut();
         try {
             BackupReport report = raft.operations()
                     .backups()

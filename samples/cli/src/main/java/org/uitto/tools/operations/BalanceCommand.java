@@ -55,7 +55,7 @@ public final class BalanceCommand implements Callable<Integer> {
             names = "--without",
             split = ",",
             paramLabel = "NODE",
-            converter = NodeConverter.class,
+            converter = NodeArgumentParser.class,
             description = "Nodes to drain of all replicas, separated by commas.")
     private @Nullable List<NodeId> leaving;
 
@@ -70,7 +70,7 @@ public final class BalanceCommand implements Callable<Integer> {
             names = "--groups",
             split = ",",
             paramLabel = "GROUP",
-            converter = GroupConverter.class,
+            converter = GroupArgumentParser.class,
             description = "Only these groups, separated by commas. Default: all.")
     private @Nullable List<GroupId> groups;
 
@@ -90,8 +90,9 @@ public final class BalanceCommand implements Callable<Integer> {
         cluster.seconds("--wait", waitSeconds);
         return cluster.withClient(raft -> {
             if (groups != null
-                    && groups.contains(AllGroups.NAME)
-                    && AllGroups.areMeantBy(AllGroups.NAME, ClusterView.query(raft, cluster.timeout()))) {
+                    && groups.contains(AllGroupsArgument.NAME)
+                    && AllGroupsArgument.areMeantBy(
+                            AllGroupsArgument.NAME, ClusterView.query(raft, cluster.timeout()))) {
                 groups = null;
             }
             BalanceGoal goal = goal();

@@ -53,7 +53,7 @@ final class ClusterStatusQuery {
      *
      * @param timeouts gives the timeout for each address
      */
-    ClusterSample sample(Function<String, Duration> timeouts) {
+    TimestampedClusterView sample(Function<String, Duration> timeouts) {
         SortedMap<String, Optional<Reply>> replies = new TreeMap<>();
         ask(contacts, timeouts, replies);
         if (view(replies).groups().isEmpty()) {
@@ -66,7 +66,7 @@ final class ClusterStatusQuery {
         if (!view.groups().isEmpty()) {
             members = contactsOfMembers(view);
         }
-        return new ClusterSample(view, nanos);
+        return new TimestampedClusterView(view, nanos);
     }
 
     private static Set<String> contactsOfMembers(ClusterView view) {

@@ -258,7 +258,7 @@ record ClusterView(
 
     /** Returns the cluster's problems, as text for the operator; empty if it is healthy. */
     List<String> problems() {
-        List<String> problems = new ArrayList<>(new GroupChecks(this).duplicates());
+        List<String> problems = new ArrayList<>(new GroupHealthChecks(this).duplicates());
         unresponsive.forEach(contact -> problems.add("The node at " + contact + " does not respond."));
         replies.forEach((contact, status) -> status.silent()
                 .forEach(group -> problems.add("The replica of " + group + " at " + contact

@@ -23,7 +23,7 @@ record GroupRates(
         Optional<Long> writesPerSecond,
         Optional<PeerStatus> slowest,
         List<String> problems) {
-    static List<GroupRates> of(ClusterSample now, ClusterSample before) {
+    static List<GroupRates> of(TimestampedClusterView now, TimestampedClusterView before) {
         List<GroupRates> all = new ArrayList<>();
         for (GroupId group : now.view().groups()) {
             Optional<Replica> leader = now.view().leader(group);
@@ -39,7 +39,8 @@ record GroupRates(
     }
 
     /** Uses leaders only: a replica that has just started does not know its commit index yet. */
-    private static Optional<Long> writesPerSecond(Replica leader, ClusterSample now, ClusterSample before) {
+    private static Optional<Long> writesPerSecond(
+            Replica leader, TimestampedClusterView now, TimestampedClusterView before) {
         return before.view().leader(leader.group()).flatMap(earlier -> {
             double seconds = (now.nanosOf(leader) - before.nanosOf(earlier)) / 1e9;
             long written = leader.status().group().commitIndex()

@@ -69,9 +69,9 @@ public final class MembersCommand {
 
         @Parameters(
                 index = "0",
-                paramLabel = AllGroups.LABEL,
-                converter = GroupConverter.class,
-                completionCandidates = AllGroups.class,
+                paramLabel = AllGroupsArgument.LABEL,
+                converter = GroupArgumentParser.class,
+                completionCandidates = AllGroupsArgument.class,
                 description = "The group; \"all\" for each group that the change applies to.")
         private GroupId group = new GroupId("none");
     }
@@ -85,15 +85,15 @@ public final class MembersCommand {
             @Mixin OutputFormat format,
             @Parameters(
                             arity = "0..1",
-                            paramLabel = AllGroups.LABEL,
-                            completionCandidates = AllGroups.class,
-                            converter = GroupConverter.class,
+                            paramLabel = AllGroupsArgument.LABEL,
+                            completionCandidates = AllGroupsArgument.class,
+                            converter = GroupArgumentParser.class,
                             description = "Only this group. Default: all.")
                     @Nullable
                     GroupId group) {
         ClusterView view = cluster.withClient(raft -> ClusterView.query(raft, cluster.timeout()));
         Collection<GroupId> groups =
-                group == null || AllGroups.areMeantBy(group, view) ? view.groups() : List.of(group);
+                group == null || AllGroupsArgument.areMeantBy(group, view) ? view.groups() : List.of(group);
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "NODE", "PART", "CONTACT", "NOTES"));
         PrintWriter out = spec.commandLine().getOut();
@@ -181,7 +181,7 @@ public final class MembersCommand {
                             index = "1",
                             arity = "1..*",
                             paramLabel = "NODE",
-                            converter = NodeConverter.class,
+                            converter = NodeArgumentParser.class,
                             description = "The nodes.")
                     List<NodeId> nodes) {
         return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::removing));
@@ -198,7 +198,7 @@ public final class MembersCommand {
                             index = "1",
                             arity = "1..*",
                             paramLabel = "NODE",
-                            converter = NodeConverter.class,
+                            converter = NodeArgumentParser.class,
                             description = "The nodes.")
                     List<NodeId> nodes) {
         return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::promoting));
@@ -216,17 +216,17 @@ public final class MembersCommand {
                             index = "1",
                             arity = "1..*",
                             paramLabel = "OLD=NEW=HOST:PORT",
-                            converter = Replacement.Converter.class,
+                            converter = MemberReplacementArgument.Converter.class,
                             description =
                                     "The old node, the new node, and the new node's address. If both are the same node, only its address changes.")
-                    List<Replacement> replacements) {
+                    List<MemberReplacementArgument> replacements) {
         return run(
                 cluster,
                 options,
-                replacements.stream().map(Replacement::leaving).toList(),
+                replacements.stream().map(MemberReplacementArgument::leaving).toList(),
                 isMember -> {
                     MembershipChange change = MembershipChange.NONE;
-                    for (Replacement each : replacements) {
+                    for (MemberReplacementArgument each : replacements) {
                         if (isMember.test(each.leaving())) {
                             change = change.replacing(
                                     each.leaving(),
@@ -267,7 +267,7 @@ public final class MembersCommand {
         return cluster.withClient(raft -> {
             CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
                     () -> ClusterView.query(raft, cluster.timeout()), MembersCommand::inBackground);
-            if (group.equals(AllGroups.NAME) && AllGroups.areMeantBy(group, all.join())) {
+            if (group.equals(AllGroupsArgument.NAME) && AllGroupsArgument.areMeantBy(group, all.join())) {
                 return runForAll(raft, options, wait, all.join(), members, changes);
             } else if (!change.removed().isEmpty()) {
                 all.join(); // Asks the leaving nodes while the group still knows their addresses.
@@ -304,16 +304,17 @@ public final class MembersCommand {
             Function<Predicate<NodeId>, MembershipChange> changes) {
         Set<GroupId> done = new HashSet<>();
         Set<NodeId> removed = new TreeSet<>();
-        int exitCode = AllGroups.forEach(view, members, spec.commandLine().getErr(), group -> {
-            MembershipChange change = changes.apply(node -> AllGroups.mayHave(view, group, node));
-            MembershipOutcome outcome =
-                    startChange(raft, options, group, change, wait, () -> view).join();
-            if (outcome.result() == MembershipOutcome.Result.DONE) {
-                done.add(group);
-                removed.addAll(change.removed());
-            }
-            return report(options, group, change, outcome, "");
-        });
+        int exitCode =
+                AllGroupsArgument.forEach(view, members, spec.commandLine().getErr(), group -> {
+                    MembershipChange change = changes.apply(node -> AllGroupsArgument.mayHave(view, group, node));
+                    MembershipOutcome outcome = startChange(raft, options, group, change, wait, () -> view)
+                            .join();
+                    if (outcome.result() == MembershipOutcome.Result.DONE) {
+                        done.add(group);
+                        removed.addAll(change.removed());
+                    }
+                    return report(options, group, change, outcome, "");
+                });
         if (!removed.isEmpty()) {
             options.format.printText(
                     spec.commandLine().getOut(),
@@ -331,7 +332,7 @@ public final class MembersCommand {
             Supplier<ClusterView> view) {
         Optional<String> unconfirmed = options.isConfirmed || change.removed().isEmpty()
                 ? Optional.empty()
-                : new GroupChecks(view.get()).majorityRemoval(group, change);
+                : new GroupHealthChecks(view.get()).majorityRemoval(group, change);
         if (unconfirmed.isPresent()) {
             return CompletableFuture.completedFuture(new MembershipOutcome(
                     MembershipOutcome.Result.REFUSED, view.get().members(group), unconfirmed.get()));

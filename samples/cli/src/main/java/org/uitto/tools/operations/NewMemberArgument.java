@@ -19,7 +19,7 @@ record NewMemberArgument(NodeId node, Member member) {
                         + "\" is not a node with an address. Write NODE=HOST:PORT, such as d=10.0.0.4:7351.");
             }
             return new NewMemberArgument(
-                    new NodeConverter().convert(text.substring(0, at)), Member.at(text.substring(at + 1)));
+                    new NodeArgumentParser().convert(text.substring(0, at)), Member.at(text.substring(at + 1)));
         }
     }
 }

@@ -40,7 +40,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "GROUP|all",
-            completionCandidates = AllGroups.class,
+            completionCandidates = AllGroupsArgument.class,
             description = "The group; \"all\" for all groups of the surviving nodes.")
     private String group = "";
 
@@ -48,7 +48,7 @@ public final class RecoverCommand implements Callable<Integer> {
             names = "--lost",
             split = ",",
             paramLabel = "NODE",
-            converter = NodeConverter.class,
+            converter = NodeArgumentParser.class,
             description =
                     "The permanently lost nodes, separated by commas. They can never rejoin the group with their data.")
     private @Nullable List<NodeId> lost;
@@ -72,7 +72,7 @@ public final class RecoverCommand implements Callable<Integer> {
                         .map(GroupId::value)
                         .forEach(groups::add);
             } else {
-                groups.add(new GroupConverter().convert(group).value());
+                groups.add(new GroupArgumentParser().convert(group).value());
             }
             if (groups.isEmpty()) {
                 printError("No node responds at any of " + raft.operations().contacts()

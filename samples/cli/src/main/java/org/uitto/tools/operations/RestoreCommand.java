@@ -92,15 +92,15 @@ public final class RestoreCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "Missing: --config, the configuration of the node to restore to; or --preview.");
         }
-        if (!BackupPipe.isPipe(file)) {
+        if (!PipedBackupTempFile.isPipe(file)) {
             return restore(null);
         }
-        try (BackupPipe pipe = BackupPipe.open(file)) {
+        try (PipedBackupTempFile pipe = PipedBackupTempFile.open(file)) {
             return restore(pipe);
         }
     }
 
-    private BackupChain read(@Nullable BackupPipe pipe) throws IOException {
+    private BackupChain read(@Nullable PipedBackupTempFile pipe) throws IOException {
         if (pipe == null) {
             return BackupChain.endingWith(file);
         }
@@ -114,7 +114,7 @@ public final class RestoreCommand implements Callable<Integer> {
         return new BackupChain(List.of(preview ? file : pipe.file()), List.of(summary));
     }
 
-    private int restore(@Nullable BackupPipe pipe) {
+    private int restore(@Nullable PipedBackupTempFile pipe) {
         try {
             BackupChain backup = read(pipe);
             if (preview) {

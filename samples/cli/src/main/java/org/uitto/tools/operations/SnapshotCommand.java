@@ -38,9 +38,9 @@ public final class SnapshotCommand implements Callable<Integer> {
 
     @Parameters(
             index = "0",
-            paramLabel = AllGroups.LABEL,
-            converter = GroupConverter.class,
-            completionCandidates = AllGroups.class,
+            paramLabel = AllGroupsArgument.LABEL,
+            converter = GroupArgumentParser.class,
+            completionCandidates = AllGroupsArgument.class,
             description = "The group, or \"all\".")
     private GroupId named = new GroupId("none");
 
@@ -48,7 +48,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "NODE",
-            converter = NodeConverter.class,
+            converter = NodeArgumentParser.class,
             description = "Only on this node.")
     private @Nullable NodeId node;
 
@@ -56,10 +56,10 @@ public final class SnapshotCommand implements Callable<Integer> {
     public Integer call() {
         return cluster.withClient(raft -> {
             ClusterView all = ClusterView.query(raft, cluster.timeout());
-            if (!AllGroups.areMeantBy(named, all)) {
+            if (!AllGroupsArgument.areMeantBy(named, all)) {
                 return snapshotGroup(raft, all, named, "");
             }
-            return AllGroups.forEach(
+            return AllGroupsArgument.forEach(
                     all,
                     Optional.ofNullable(node).stream().toList(),
                     spec.commandLine().getErr(),

@@ -43,9 +43,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Parameters(
             arity = "0..1",
-            paramLabel = AllGroups.LABEL,
-            completionCandidates = AllGroups.class,
-            converter = GroupConverter.class,
+            paramLabel = AllGroupsArgument.LABEL,
+            completionCandidates = AllGroupsArgument.class,
+            converter = GroupArgumentParser.class,
             description = "Only this group. Default: all.")
     private @Nullable GroupId named;
 
@@ -97,7 +97,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private int printStatus(Raft raft, ClusterStatusQuery query) {
         ClusterView all = query.sample(contact -> cluster.timeout()).view();
-        GroupId group = named == null || AllGroups.areMeantBy(named, all) ? null : named;
+        GroupId group = named == null || AllGroupsArgument.areMeantBy(named, all) ? null : named;
         ClusterView view = group == null ? all : all.of(group);
         PrintWriter out = spec.commandLine().getOut();
         List<String> problems = new ArrayList<>(view.problems());
@@ -105,7 +105,9 @@ public final class StatusCommand implements Callable<Integer> {
             all.notFoundMessage(group).ifPresent(problems::add);
         }
         List<String> warnings = warnings(raft.operations().certificates(), view);
-        new GroupChecks(view).missingVoters(raft.operations().expectedVoters()).ifPresent(warnings::add);
+        new GroupHealthChecks(view)
+                .missingVoters(raft.operations().expectedVoters())
+                .ifPresent(warnings::add);
         Set<Object> now = withoutTimes(view);
         now.addAll(problems);
         now.addAll(warnings);

@@ -18,7 +18,7 @@ final class TopPoller {
     private final Duration timeout;
     private final Duration shortTimeout;
     private final Duration interval;
-    private Optional<ClusterSample> last = Optional.empty();
+    private Optional<TimestampedClusterView> last = Optional.empty();
     private long lastNanos;
 
     TopPoller(ClusterStatusQuery query, Duration timeout, Duration interval) {
@@ -38,7 +38,8 @@ final class TopPoller {
         }
         Set<String> unresponsive =
                 last.map(sample -> sample.view().unresponsiveAddresses()).orElse(Set.of());
-        ClusterSample sample = query.sample(contact -> unresponsive.contains(contact) ? shortTimeout : timeout);
+        TimestampedClusterView sample =
+                query.sample(contact -> unresponsive.contains(contact) ? shortTimeout : timeout);
         TopScreen screen = new TopScreen(
                 sample.view(),
                 GroupRates.of(sample, last.orElse(sample)),

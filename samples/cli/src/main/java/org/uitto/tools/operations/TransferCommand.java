@@ -34,9 +34,9 @@ public final class TransferCommand implements Callable<Integer> {
 
     @Parameters(
             index = "0",
-            paramLabel = AllGroups.LABEL,
-            converter = GroupConverter.class,
-            completionCandidates = AllGroups.class,
+            paramLabel = AllGroupsArgument.LABEL,
+            converter = GroupArgumentParser.class,
+            completionCandidates = AllGroupsArgument.class,
             description = "The group, or \"all\".")
     private GroupId named = new GroupId("none");
 
@@ -44,7 +44,7 @@ public final class TransferCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "NODE",
-            converter = NodeConverter.class,
+            converter = NodeArgumentParser.class,
             description = "The new leader.")
     private @Nullable NodeId node;
 
@@ -52,10 +52,10 @@ public final class TransferCommand implements Callable<Integer> {
     public Integer call() {
         Optional<NodeId> target = Optional.ofNullable(node);
         return cluster.withClient(raft -> {
-            if (named.equals(AllGroups.NAME)) {
+            if (named.equals(AllGroupsArgument.NAME)) {
                 ClusterView view = ClusterView.query(raft, cluster.timeout());
-                if (AllGroups.areMeantBy(named, view)) {
-                    return AllGroups.forEach(
+                if (AllGroupsArgument.areMeantBy(named, view)) {
+                    return AllGroupsArgument.forEach(
                             view,
                             target.stream().toList(),
                             spec.commandLine().getErr(),

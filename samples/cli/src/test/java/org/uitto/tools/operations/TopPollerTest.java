@@ -71,7 +71,7 @@ class TopPollerTest {
                 .orTimeout(50, TimeUnit.MILLISECONDS)
                 .whenComplete((status, failure) -> gaveUp.set(System.nanoTime()));
 
-        ClusterSample sample = new ClusterStatusQuery(
+        TimestampedClusterView sample = new ClusterStatusQuery(
                         List.of("away:1", "there:2"),
                         (contact, timeout) -> contact.equals("away:1") ? away : ask(contact, timeout))
                 .sample(contact -> LONG);

@@ -91,10 +91,10 @@ class TopScreenTest {
         return new TopScreen(now, GroupRates.of(sample(now, 2), sample(before, 0)), LocalTime.NOON);
     }
 
-    private static ClusterSample sample(ClusterView view, int second) {
+    private static TimestampedClusterView sample(ClusterView view, int second) {
         Map<String, Long> nanos = new TreeMap<>();
         view.replies().keySet().forEach(contact -> nanos.put(contact, TimeUnit.SECONDS.toNanos(second)));
-        return new ClusterSample(view, nanos);
+        return new TimestampedClusterView(view, nanos);
     }
 
     private static String lastLine(TopScreen screen) {

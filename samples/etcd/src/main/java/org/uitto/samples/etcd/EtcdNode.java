@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
@@ -46,7 +46,7 @@ final class EtcdNode {
     private final ActorSystem<?> system;
     private final Executor executor;
     private final Raft raft;
-    private final LocalStore local;
+    private final CommittedStorePublisher local;
     private final ActorRef<Command> store;
     private final EtcdMembers members;
     private final CompletionStage<Store> caughtUp;
@@ -64,7 +64,7 @@ final class EtcdNode {
         this.executor = executor;
         this.members = members;
         this.raft = Raft.get(system);
-        this.local = new LocalStore(executor);
+        this.local = new CommittedStorePublisher(executor);
         this.store = raft.start(ReplicatedActor.of(RevisionedStore.NAME, () -> new RevisionedStore(limits, local)));
         this.caughtUp = retry(
                 () -> readLinearizable().thenCompose(state -> queryStatus().thenApply(seen -> state)), () -> false);
@@ -78,7 +78,8 @@ final class EtcdNode {
                                         .toCompletableFuture()
                                         .isDone()
                         ? CompletableFuture.failedStage(failure)
-                        : Stages.after(system, RETRY_PAUSE).thenCompose(waited -> retry(read, isCancelled)));
+                        : CompletionStageConverter.after(system, RETRY_PAUSE)
+                                .thenCompose(waited -> retry(read, isCancelled)));
     }
 
     /** Completes once this node has everything that was committed when it started. It serves no reads before that. */
@@ -86,7 +87,7 @@ final class EtcdNode {
         return caughtUp;
     }
 
-    LocalStore local() {
+    CommittedStorePublisher local() {
         return local;
     }
 
@@ -141,7 +142,7 @@ final class EtcdNode {
     /** Reads the local replica linearizably: the state includes every write acknowledged before this call. */
     CompletionStage<Store> readLinearizable() {
         return checkReply(
-                        Stages.direct(raft.<Command, Answer>read(
+                        CompletionStageConverter.direct(raft.<Command, Answer>read(
                                 RevisionedStore.NAME,
                                 Consistency.linearizable(),
                                 RevisionedStore.Locate::new,
@@ -182,10 +183,10 @@ final class EtcdNode {
      * the response anyway and can then flush several together.
      */
     <A extends Answer> CompletionStage<A> execute(Class<A> expected, Function<ActorRef<Answer>, Command> command) {
-        Handoff handoff = handoffs.computeIfAbsent(Caller.current().thread(), this::handoffFor);
+        Handoff handoff = handoffs.computeIfAbsent(ClientCallContext.current().thread(), this::handoffFor);
         // Requests that were read together are sent together, so that they share one message.
         CompletionStage<Answer> sent = CompletableFuture.supplyAsync(
-                        () -> Stages.direct(AskPattern.<Command, Answer>ask(
+                        () -> CompletionStageConverter.direct(AskPattern.<Command, Answer>ask(
                                 store, command::apply, REQUEST_TIMEOUT, system.scheduler())),
                         handoff.toStore())
                 .thenCompose(Function.identity());

@@ -48,7 +48,7 @@ final class EtcdServer {
                 connection -> JsonGateway.serve(connection, methods, executor, endpoints, maxRequestBytes * 2));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .directExecutor() // The handlers return quickly.
-                .intercept(Caller::intercept)
+                .intercept(ClientCallContext::intercept)
                 .maxInboundMessageSize(maxRequestBytes + OVERHEAD_BYTES)
                 .addService(new HealthService())
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)

@@ -52,7 +52,7 @@ record EtcdSettings(
                     Math.min(
                             all.bytes("store-bytes", 1, SNAPSHOT_BYTES - historyBytes - historyBytes / 8),
                             Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE),
-                    all.number("min-revision", 1, RevisionFloor.MAX_CONFIGURED));
+                    all.number("min-revision", 1, PostRestoreRevisionCalculator.MAX_CONFIGURED));
             long maxRequestBytes = all.bytes("max-request-bytes", 1, 1000 * MIB);
             Duration progressInterval = settings.getDuration(all.path("progress-interval"));
             all.within("progress-interval", progressInterval.toMillis(), 100, 24 * 60 * 60 * 1000);

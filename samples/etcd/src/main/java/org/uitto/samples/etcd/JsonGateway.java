@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Serves etcd's JSON gateway on one connection; each path maps to a gRPC method. As in etcd, 64-bit numbers are
  * strings, bytes are base64, and default values are omitted.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // As in JsonCall.
+@SuppressWarnings("FutureReturnValueIgnored") // As in JsonToGrpcCallAdapter.
 final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Pattern METHOD =
             Pattern.compile("/v3(?:beta)?/(.*)"); // Clients written for etcd 3.3 use v3beta.
@@ -70,7 +70,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Executor executor;
     private final HttpEndpoints endpoints;
     private final Queue<QueuedRequest> queue = new ArrayDeque<>();
-    private @Nullable JsonCall<?, ?> call;
+    private @Nullable JsonToGrpcCallAdapter<?, ?> call;
 
     private JsonGateway(Map<String, ServerMethodDefinition<?, ?>> methods, Executor executor, HttpEndpoints endpoints) {
         this.methods = methods;
@@ -173,7 +173,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     private <Q, R> void call(ChannelHandlerContext client, ServerMethodDefinition<Q, R> method, String body) {
         try {
             List<Q> requests = parse(method.getMethodDescriptor(), body.isBlank() ? "{}" : body);
-            call = new JsonCall<>(method, requests, client, executor, () -> onResponseWritten(client));
+            call = new JsonToGrpcCallAdapter<>(method, requests, client, executor, () -> onResponseWritten(client));
         } catch (IOException e) {
             respond(client, HttpResponseStatus.BAD_REQUEST, JsonFailures.text(JsonFailures.unreadable(e)));
         }

@@ -33,7 +33,7 @@ final class KvService extends KVGrpc.KVImplBase {
         GrpcReplies.reply(call, () -> {
             RequestCheck.check(request);
             return state(request.getSerializable())
-                    .thenApply(state -> Ranges.read(state, request).toBuilder()
+                    .thenApply(state -> RangeRequestEvaluator.read(state, request).toBuilder()
                             .setHeader(node.header(state.revision()))
                             .build());
         });

@@ -104,7 +104,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** Equal on all members at the same revision. */
     private static int hash(Store state, long revision) {
         Hasher hasher = Hashing.crc32c().newHasher();
-        Ranges.keysAt(state, revision).values().forEach(key -> hasher.putBytes(key.toByteArray()));
+        RangeRequestEvaluator.keysAt(state, revision).values().forEach(key -> hasher.putBytes(key.toByteArray()));
         return hasher.hash().asInt();
     }
 

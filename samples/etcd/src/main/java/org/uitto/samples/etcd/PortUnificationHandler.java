@@ -88,7 +88,7 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
                 negotiationEvent = InternalProtocolNegotiationEvent.withAttributes(
                         negotiated,
                         InternalProtocolNegotiationEvent.getAttributes(negotiated).toBuilder()
-                                .set(Caller.THREAD, client.channel().eventLoop())
+                                .set(ClientCallContext.THREAD, client.channel().eventLoop())
                                 .build());
             } else {
                 client.fireUserEventTriggered(event);

@@ -31,7 +31,7 @@ import org.uitto.replicated.Timers;
  * A replicated actor with etcd's data model: each write creates a revision, older revisions remain readable, and keys
  * can be attached to leases.
  *
- * <p>The actor handles writes. Reads use the immutable state that each replica publishes, see {@link LocalStore}. The
+ * <p>The actor handles writes. Reads use the immutable state that each replica publishes, see {@link CommittedStorePublisher}. The
  * passage of time is replicated as events, see {@link Tick}.
  */
 final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, RevisionedStore.Event, Store>
@@ -110,7 +110,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** The replicated time advanced. */
     record TimePassed(long millis) implements Event {}
 
-    /** The store continues at {@code revision}, and all earlier revisions are compacted. See {@link RevisionFloor}. */
+    /** The store continues at {@code revision}, and all earlier revisions are compacted. See {@link PostRestoreRevisionCalculator}. */
     record Bumped(long revision) implements Event {}
 
     /** The replies of the store. */
@@ -149,7 +149,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
 
     @Override
     public void onLineage(Lineage lineage) {
-        floor = RevisionFloor.of(limits.minRevision(), lineage);
+        floor = PostRestoreRevisionCalculator.of(limits.minRevision(), lineage);
     }
 
     @Override

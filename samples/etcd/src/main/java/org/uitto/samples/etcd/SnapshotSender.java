@@ -41,7 +41,7 @@ final class SnapshotSender {
 
     private void send(Store state) {
         try {
-            DatabaseFile file = DatabaseContent.of(state);
+            DatabaseFile file = EtcdDatabaseExporter.of(state);
             unsentBytes = file.bytes();
             file.writeTo(this::add);
             sendChunk();

@@ -134,7 +134,8 @@ final class TxnExecution {
 
     private void checkRange(RequestOp op) {
         if (op.hasRequestRange()) {
-            Ranges.keysAt(store, op.getRequestRange().getRevision()); // Throws if the revision is unavailable.
+            RangeRequestEvaluator.keysAt(
+                    store, op.getRequestRange().getRevision()); // Throws if the revision is unavailable.
         }
     }
 
@@ -160,7 +161,8 @@ final class TxnExecution {
         for (RequestOp op : choice.ops()) {
             ResponseOp.Builder result = response.addResponsesBuilder();
             switch (op.getRequestCase()) {
-                case REQUEST_RANGE -> result.setResponseRange(Ranges.read(store, builder, op.getRequestRange()));
+                case REQUEST_RANGE ->
+                    result.setResponseRange(RangeRequestEvaluator.read(store, builder, op.getRequestRange()));
                 case REQUEST_PUT -> result.setResponsePut(put(op.getRequestPut()));
                 case REQUEST_DELETE_RANGE -> result.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
                 case REQUEST_TXN ->

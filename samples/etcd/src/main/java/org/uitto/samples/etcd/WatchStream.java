@@ -52,7 +52,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         call.setOnCancelHandler(() -> serial.execute(this::close));
         this.stopListening = node.local().listen(this::scheduleSend);
         every(progressInterval, this::sendProgress);
-        if (Caller.current().needsLeader()) {
+        if (ClientCallContext.current().needsLeader()) {
             every(Duration.ofSeconds(1), this::checkLeader);
         }
     }

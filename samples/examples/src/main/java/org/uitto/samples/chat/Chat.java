@@ -91,20 +91,21 @@ public final class Chat {
                         ChatSocket.Ack.INSTANCE,
                         ChatSocket.Closed.INSTANCE,
                         failure -> ChatSocket.Closed.INSTANCE));
-        Source<Message, NotUsed> toBrowser = ActorSource.<OutboundElement, ChatSocket.Input>actorRefWithBackpressure(
-                        socket,
-                        ChatSocket.Pulled.INSTANCE,
-                        outgoing -> outgoing instanceof OutboundElement.End
-                                ? Optional.of(CompletionStrategy.draining())
-                                : Optional.empty(),
-                        outgoing -> outgoing instanceof OutboundElement.Abort abandon
-                                ? Optional.of(new IllegalStateException(abandon.reason()))
-                                : Optional.empty())
-                .mapMaterializedValue(browser -> {
-                    socket.tell(new ChatSocket.Connected(browser));
-                    return NotUsed.getInstance();
-                })
-                .map(outgoing -> (Message) TextMessage.create(((OutboundElement.Text) outgoing).json()));
+        Source<Message, NotUsed> toBrowser =
+                ActorSource.<OutboundSocketMessage, ChatSocket.Input>actorRefWithBackpressure(
+                                socket,
+                                ChatSocket.Pulled.INSTANCE,
+                                outgoing -> outgoing instanceof OutboundSocketMessage.End
+                                        ? Optional.of(CompletionStrategy.draining())
+                                        : Optional.empty(),
+                                outgoing -> outgoing instanceof OutboundSocketMessage.Abort abandon
+                                        ? Optional.of(new IllegalStateException(abandon.reason()))
+                                        : Optional.empty())
+                        .mapMaterializedValue(browser -> {
+                            socket.tell(new ChatSocket.Connected(browser));
+                            return NotUsed.getInstance();
+                        })
+                        .map(outgoing -> (Message) TextMessage.create(((OutboundSocketMessage.Text) outgoing).json()));
         return Flow.fromSinkAndSourceCoupled(fromBrowser, toBrowser);
     }
 

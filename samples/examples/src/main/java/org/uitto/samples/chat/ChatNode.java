@@ -202,7 +202,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
                 .flatMap(Optional::stream)
                 .filter(place -> place.room().equals(room.id()))
                 .forEach(place -> names.add(place.name()));
-        DirectAsk.toSelf(
+        SameThreadAsk.toSelf(
                 getContext(),
                 Room.Present.class,
                 room.actor(),

@@ -23,14 +23,14 @@ import org.uitto.tools.web.WebSettings;
 
 /**
  * Handles one browser's WebSocket. Its memory is bounded whatever the browser does: it applies backpressure to incoming
- * messages, sends updates only on demand ({@link BrowserView}), and drops a browser that stops reading.
+ * messages, sends updates only on demand ({@link PendingBrowserUpdates}), and drops a browser that stops reading.
  */
 final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
     /** The connection is established; {@code browser} accepts one message now, and one more for each {@link Pulled}. */
-    record Connected(ActorRef<OutboundElement> browser) implements Input {}
+    record Connected(ActorRef<OutboundSocketMessage> browser) implements Input {}
 
     /** The inbound stream has started. */
     record Opened(ActorRef<Ack> ready) implements Input {}
@@ -77,7 +77,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     /** Identifies a post in the reply to the browser. */
     private record Posting(String room, String session, long number) {
         ObjectNode reply(String type) {
-            return BrowserView.message(type)
+            return PendingBrowserUpdates.message(type)
                     .put("room", room)
                     .put("session", session)
                     .put("n", number);
@@ -116,9 +116,9 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     private final ActorRef<Directory.Command> directory;
     private final TokenBucket posts = new TokenBucket(POST_BURST, POSTS_PER_SECOND, System.nanoTime());
     private final TokenBucket refusals = new TokenBucket(REFUSAL_BURST, REFUSALS_PER_SECOND, System.nanoTime());
-    private final BrowserView view = new BrowserView();
+    private final PendingBrowserUpdates view = new PendingBrowserUpdates();
     private final ArrayDeque<ActorRef<Ack>> pendingAcks = new ArrayDeque<>();
-    private Optional<ActorRef<OutboundElement>> browser = Optional.empty();
+    private Optional<ActorRef<OutboundSocketMessage>> browser = Optional.empty();
     private boolean hasDemand;
     private boolean isClosing;
     private long sinceNanos = System.nanoTime();
@@ -184,9 +184,9 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         if (hasDemand && browser.isPresent()) {
             Optional<ObjectNode> next = view.next();
             if (next.isPresent()) {
-                send(browser.get(), new OutboundElement.Text(next.get().toString()));
+                send(browser.get(), new OutboundSocketMessage.Text(next.get().toString()));
             } else if (isClosing) {
-                browser.get().tell(new OutboundElement.End());
+                browser.get().tell(new OutboundSocketMessage.End());
             }
         }
         if (view.replies() < MAX_REPLIES && !isClosing) {
@@ -196,7 +196,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         return this;
     }
 
-    private void send(ActorRef<OutboundElement> to, OutboundElement what) {
+    private void send(ActorRef<OutboundSocketMessage> to, OutboundSocketMessage what) {
         hasDemand = false;
         sinceNanos = System.nanoTime();
         to.tell(what);
@@ -208,7 +208,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
             return System.nanoTime() - sinceNanos > CONNECT_TIMEOUT.toNanos() ? Behaviors.stopped() : this;
         } else if (!hasDemand && isLate) {
             browser.get()
-                    .tell(new OutboundElement.Abort("the browser has not read anything for "
+                    .tell(new OutboundSocketMessage.Abort("the browser has not read anything for "
                             + TimeUnit.NANOSECONDS.toSeconds(STALLED_AFTER_NANOS) + " s"));
             return Behaviors.stopped();
         }
@@ -258,7 +258,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
 
     /** Reports a protocol violation to the browser and closes the connection. */
     private Behavior<Input> closeWithError(String code, String reason) {
-        view.addReply(BrowserView.message("goodbye").put("code", code).put("reason", reason));
+        view.addReply(PendingBrowserUpdates.message("goodbye").put("code", code).put("reason", reason));
         isClosing = true;
         return flush();
     }
@@ -283,11 +283,11 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         String called = request.path("name").asText().strip();
         Optional<String> problem = ChatText.problem("name", called, Room.MAX_NAME_LENGTH);
         if (problem.isPresent()) {
-            view.addReply(BrowserView.message("unwelcome").put("reason", problem.get()));
+            view.addReply(PendingBrowserUpdates.message("unwelcome").put("reason", problem.get()));
             return flush();
         }
         name = called;
-        ObjectNode welcome = BrowserView.message("welcome").put("node", web.node());
+        ObjectNode welcome = PendingBrowserUpdates.message("welcome").put("node", web.node());
         ArrayNode nodes = welcome.putArray("nodes");
         web.addresses().forEach((id, address) -> nodes.addObject().put("id", id).put("url", address.url()));
         welcome.putObject("limits").put("text", Room.MAX_TEXT_LENGTH).put("title", Directory.MAX_TITLE_LENGTH);
@@ -298,7 +298,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     private Behavior<Input> onLook(JsonNode request) {
         Optional<ChatRoom> room = view.room(request.path("room").asText());
         if (room.isEmpty()) {
-            view.addReply(BrowserView.message("no-room")
+            view.addReply(PendingBrowserUpdates.message("no-room")
                     .put("room", request.path("room").asText()));
             return flush();
         }
@@ -322,7 +322,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         }
         lastSequenceRequested = true;
         String room = ahead.get().id();
-        DirectAsk.toSelf(
+        SameThreadAsk.toSelf(
                 getContext(),
                 Room.EndsAt.class,
                 ahead.get().actor(),
@@ -340,7 +340,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     private Behavior<Input> onHistory(JsonNode request) {
         view.room(request.path("room").asText())
                 .ifPresent(room -> view.addReply(view.history(
-                                room, room.state().before(request.path("before").asLong(), BrowserView.BLOCK))
+                                room, room.state().before(request.path("before").asLong(), PendingBrowserUpdates.BLOCK))
                         .put("isHistory", true)));
         return flush();
     }
@@ -368,7 +368,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         postsInFlight++;
         view.setSession(posting.room(), posting.session());
         long since = request.path("since").asLong();
-        DirectAsk.toSelf(
+        SameThreadAsk.toSelf(
                 getContext(),
                 Room.Outcome.class,
                 room.get().actor(),
@@ -415,10 +415,10 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
                 ? Optional.of("This connection has reached its limit of new rooms.")
                 : ChatText.problem("title", title, Directory.MAX_TITLE_LENGTH);
         if (problem.isPresent()) {
-            view.addReply(BrowserView.message("not-opened").put("reason", problem.get()));
+            view.addReply(PendingBrowserUpdates.message("not-opened").put("reason", problem.get()));
             return flush();
         }
-        DirectAsk.toSelf(
+        SameThreadAsk.toSelf(
                 getContext(),
                 Directory.Opening.class,
                 directory,
@@ -431,14 +431,16 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     private Behavior<Input> onOpenRoomCompleted(OpenRoomCompleted ended) {
         Directory.Opening opening = ended.opening();
         if (opening == null) {
-            view.addReply(BrowserView.message("not-opened")
+            view.addReply(PendingBrowserUpdates.message("not-opened")
                     .put("reason", "The list of rooms has no leader at the moment. Try again."));
         } else if (opening.room().isEmpty()) {
-            view.addReply(BrowserView.message("not-opened")
+            view.addReply(PendingBrowserUpdates.message("not-opened")
                     .put("reason", "There are " + Directory.MAX_ROOMS + " rooms, and no more can be opened."));
         } else {
             Directory.RoomOpened room = opening.room().get();
-            view.addReply(BrowserView.message("opened").put("room", room.room()).put("title", room.title()));
+            view.addReply(PendingBrowserUpdates.message("opened")
+                    .put("room", room.room())
+                    .put("title", room.title()));
         }
         return flush();
     }

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Teller;
 
@@ -63,7 +63,8 @@ final class BankWorkload {
                 .scheduleAtFixedRate(PROBE_INTERVAL, PROBE_INTERVAL, this::probe, client.executionContext());
         try {
             do {
-                ClosedLoop<Object, Done> tellers = new ClosedLoop<>(client, this::transfer, new Transfers());
+                ClosedLoopLoadGenerator<Object, Done> tellers =
+                        new ClosedLoopLoadGenerator<>(client, this::transfer, new Transfers());
                 tellers.start(TELLERS);
                 TimeUnit.NANOSECONDS.sleep(AUDIT_INTERVAL.toNanos());
                 await(tellers.stop());
@@ -82,7 +83,7 @@ final class BankWorkload {
         return teller.transfer(nameOf(randomAccount()), nameOf(randomAccount()), amount);
     }
 
-    private final class Transfers implements ClosedLoop.Listener<Done> {
+    private final class Transfers implements ClosedLoopLoadGenerator.Listener<Done> {
         @Override
         public void onReply(long sentNanos, Done reply) {
             results.transferred();

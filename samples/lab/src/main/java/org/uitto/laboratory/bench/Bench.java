@@ -18,10 +18,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
-import org.uitto.laboratory.cluster.Load;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.cluster.LoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Replicas;
+import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.Consistency;
@@ -104,15 +104,16 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    private Replicas askReplicas() throws InterruptedException, ExecutionException {
-        return Replicas.ask(client, cluster, SampleActor.LEDGER, STATUS_TIMEOUT).get();
+    private ReplicaStatuses askReplicas() throws InterruptedException, ExecutionException {
+        return ReplicaStatuses.ask(client, cluster, SampleActor.LEDGER, STATUS_TIMEOUT)
+                .get();
     }
 
     /** Keeps {@code inFlight} commands in flight for {@code duration}. */
     Measurement run(Kind kind, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
         Latencies<AppendLog.Total> latencies = new Latencies<>();
-        Load load = load(kind, latencies);
+        LoadGenerator load = load(kind, latencies);
         Duration serverCpuBefore = cluster.cpuTime();
         Duration clientCpuBefore = ownCpuTime();
         Duration gcBefore = GcPauses.of(cluster);
@@ -150,7 +151,7 @@ final class Bench implements AutoCloseable {
         return cluster.dataOf(cluster.nodes().get(0));
     }
 
-    private Load load(Kind kind, ClosedLoop.Listener<AppendLog.Total> listener)
+    private LoadGenerator load(Kind kind, ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener)
             throws InterruptedException, ExecutionException, TimeoutException {
         ActorRef<AppendLog.Command> ledger = Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME);
         return switch (kind) {
@@ -164,7 +165,7 @@ final class Bench implements AutoCloseable {
         };
     }
 
-    private Load pingLoad(ClosedLoop.Listener<AppendLog.Total> listener)
+    private LoadGenerator pingLoad(ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener)
             throws InterruptedException, ExecutionException, TimeoutException {
         awaitLeader();
         String address = cluster.contact(askReplicas().leader().orElseThrow());
@@ -178,9 +179,10 @@ final class Bench implements AutoCloseable {
                 () -> Patterns.ask(guardian, new Identify(""), REPLY_TIMEOUT).thenApply(identity -> nothing));
     }
 
-    private Load closedLoop(
-            ClosedLoop.Listener<AppendLog.Total> listener, Supplier<CompletionStage<AppendLog.Total>> request) {
-        return new ClosedLoop<AppendLog.Command, AppendLog.Total>(client, request, listener);
+    private LoadGenerator closedLoop(
+            ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener,
+            Supplier<CompletionStage<AppendLog.Total>> request) {
+        return new ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total>(client, request, listener);
     }
 
     private CompletionStage<AppendLog.Total> ask(

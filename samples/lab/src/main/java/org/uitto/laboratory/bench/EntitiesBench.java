@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -105,8 +105,8 @@ final class EntitiesBench implements AutoCloseable {
         Supplier<CompletionStage<Long>> activeEntity =
                 () -> write(ThreadLocalRandom.current().nextInt(Math.min(count, WARM)));
         Latencies<Long> filling = new Latencies<>();
-        ClosedLoop<TextEntity.Write, Long> fill =
-                new ClosedLoop<>(client, () -> write(next.getAndIncrement() % count), filling);
+        ClosedLoopLoadGenerator<TextEntity.Write, Long> fill =
+                new ClosedLoopLoadGenerator<>(client, () -> write(next.getAndIncrement() % count), filling);
         fill.start(Math.min(FILL_IN_FLIGHT, count), count);
         fill.drained().get(10, TimeUnit.MINUTES);
         requireNoFailure(filling);
@@ -183,7 +183,7 @@ final class EntitiesBench implements AutoCloseable {
     private <Reply> Histogram run(Supplier<CompletionStage<Reply>> request, int inFlight, UnderLoad action)
             throws InterruptedException, ExecutionException, TimeoutException {
         Latencies<Reply> latencies = new Latencies<>();
-        ClosedLoop<Object, Reply> loop = new ClosedLoop<>(client, request, latencies);
+        ClosedLoopLoadGenerator<Object, Reply> loop = new ClosedLoopLoadGenerator<>(client, request, latencies);
         loop.start(inFlight);
         action.run();
         latencies.closed = true;

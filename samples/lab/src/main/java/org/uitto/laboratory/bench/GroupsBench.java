@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -145,7 +145,8 @@ final class GroupsBench implements AutoCloseable {
                 REPLY_TIMEOUT,
                 client.scheduler());
         ReplyCounter counter = new ReplyCounter();
-        ClosedLoop<AppendLog.Command, AppendLog.Total> loop = new ClosedLoop<>(client, request, counter);
+        ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total> loop =
+                new ClosedLoopLoadGenerator<>(client, request, counter);
         long startNanos = System.nanoTime();
         loop.start(inFlight);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
@@ -166,7 +167,7 @@ final class GroupsBench implements AutoCloseable {
     }
 
     /** Counts replies and failures. */
-    private static final class ReplyCounter implements ClosedLoop.Listener<AppendLog.Total> {
+    private static final class ReplyCounter implements ClosedLoopLoadGenerator.Listener<AppendLog.Total> {
         private final LongAdder replies = new LongAdder();
         private final LongAdder failures = new LongAdder();
         private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();

@@ -2,10 +2,10 @@ package org.uitto.laboratory.bench;
 
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Recorder;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 
 /** Records reply latencies until it is closed, and counts all failures. */
-final class Latencies<Reply> implements ClosedLoop.Listener<Reply> {
+final class Latencies<Reply> implements ClosedLoopLoadGenerator.Listener<Reply> {
     final Recorder nanos = new Recorder(3);
     final LongAdder errors = new LongAdder();
     volatile boolean closed;

@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.role.GroupStatus.Role;
@@ -84,7 +84,7 @@ final class MetricsBench implements AutoCloseable {
         awaitLeaders(raft);
         byte[] payload = new byte[PAYLOAD_BYTES];
         AtomicInteger next = new AtomicInteger();
-        ClosedLoop<AppendLog.Command, AppendLog.Total> loop = new ClosedLoop<>(
+        ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total> loop = new ClosedLoopLoadGenerator<>(
                 node,
                 () -> append(ledgers.get(Math.floorMod(next.getAndIncrement(), Math.min(ACTIVE, count))), payload),
                 new ReplyCounter());
@@ -176,7 +176,7 @@ final class MetricsBench implements AutoCloseable {
         }
     }
 
-    private final class ReplyCounter implements ClosedLoop.Listener<AppendLog.Total> {
+    private final class ReplyCounter implements ClosedLoopLoadGenerator.Listener<AppendLog.Total> {
         @Override
         public void onReply(long sentNanos, AppendLog.Total reply) {
             replies.increment();

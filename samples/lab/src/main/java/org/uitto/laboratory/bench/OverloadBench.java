@@ -15,9 +15,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Replicas;
+import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.soak.ResourceSample;
 import org.uitto.laboratory.workload.AppendLog;
@@ -47,7 +47,7 @@ final class OverloadBench implements AutoCloseable {
         this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.ledger = Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME);
         long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
-        while (!Replicas.ask(client, cluster, SampleActor.LEDGER, Duration.ofSeconds(1))
+        while (!ReplicaStatuses.ask(client, cluster, SampleActor.LEDGER, Duration.ofSeconds(1))
                 .get()
                 .areComplete()) {
             if (System.nanoTime() - deadlineNanos > 0) {
@@ -95,7 +95,8 @@ final class OverloadBench implements AutoCloseable {
 
     private long capacity(Duration duration) throws InterruptedException, ExecutionException, TimeoutException {
         Outcomes outcomes = new Outcomes();
-        ClosedLoop<AppendLog.Command, AppendLog.Total> loop = new ClosedLoop<>(client, this::ask, outcomes);
+        ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total> loop =
+                new ClosedLoopLoadGenerator<>(client, this::ask, outcomes);
         loop.start(IN_FLIGHT);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         long replied = outcomes.replied.sum();
@@ -142,7 +143,7 @@ final class OverloadBench implements AutoCloseable {
 
     /** Counts the outcomes of commands. */
     private static final class Outcomes
-            implements ClosedLoop.Listener<AppendLog.Total>,
+            implements ClosedLoopLoadGenerator.Listener<AppendLog.Total>,
                     java.util.function.BiConsumer<AppendLog.@Nullable Total, @Nullable Throwable> {
         private final LongAdder sent = new LongAdder();
         private final LongAdder replied = new LongAdder();

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -83,7 +83,8 @@ final class StateBench implements AutoCloseable {
         figures.put("node_heap", heap);
         cluster.startAll();
         fill();
-        ClosedLoop<LargeStore.Command, LargeStore.Held> loop = new ClosedLoop<>(client, this::writeSmall, writes);
+        ClosedLoopLoadGenerator<LargeStore.Command, LargeStore.Held> loop =
+                new ClosedLoopLoadGenerator<>(client, this::writeSmall, writes);
         loop.start(size.inFlight());
         snapshotsEverywhere(); // Shortens the log, and warms up.
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
@@ -263,7 +264,7 @@ final class StateBench implements AutoCloseable {
     }
 
     /** Records write latencies. */
-    private static final class Writes implements ClosedLoop.Listener<LargeStore.Held> {
+    private static final class Writes implements ClosedLoopLoadGenerator.Listener<LargeStore.Held> {
         private final Recorder nanos = new Recorder(3);
         private final LongAdder failures = new LongAdder();
 

@@ -14,19 +14,19 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
-import org.uitto.laboratory.cluster.ClosedLoop;
-import org.uitto.laboratory.cluster.Load;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.cluster.LoadGenerator;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.ReplicatedFlow;
 
 /** Writes one payload repeatedly through an order-preserving stream with backpressure. */
-final class StreamLoad implements Load {
+final class StreamLoad implements LoadGenerator {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem<?> system;
     private final ActorRef<AppendLog.Command> ledger;
     private final byte[] payload;
-    private final ClosedLoop.Listener<AppendLog.Total> listener;
+    private final ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener;
     private final Queue<Long> sentNanos = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private @Nullable UniqueKillSwitch source;
@@ -35,7 +35,7 @@ final class StreamLoad implements Load {
             ActorSystem<?> system,
             ActorRef<AppendLog.Command> ledger,
             byte[] payload,
-            ClosedLoop.Listener<AppendLog.Total> listener) {
+            ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener) {
         this.system = system;
         this.ledger = ledger;
         this.payload = payload;

@@ -16,7 +16,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.nemesis.ActiveFault;
 import org.uitto.laboratory.nemesis.Fault;
 import org.uitto.laboratory.nemesis.Nemesis;
-import org.uitto.laboratory.nemesis.Operator;
+import org.uitto.laboratory.nemesis.NodeAdminRequests;
 import org.uitto.laboratory.nemesis.Schedule;
 import org.uitto.laboratory.nemesis.Testbed;
 import org.uitto.tools.commandline.SettingsRefused;
@@ -60,7 +60,7 @@ final class ChaosRun {
     private final List<FaultRecord> faults = new ArrayList<>();
     private final long startNanos = System.nanoTime();
     private Optional<ClusterObserver> observer = Optional.empty();
-    private Optional<Operator> operator = Optional.empty();
+    private Optional<NodeAdminRequests> operator = Optional.empty();
     private Optional<String> stall = Optional.empty();
 
     /** @param out receives progress lines */
@@ -83,11 +83,12 @@ final class ChaosRun {
             List<Nemesis> possible = possible(testbed);
             testbed.nodes().forEach(testbed::start);
             try (ServiceClients clients = ServiceClients.of(plan.store(), testbed.cluster());
-                    Load load = new Load(testbed.cluster().clientConfig(), startNanos, clients::access);
+                    WorkloadClientThreads load =
+                            new WorkloadClientThreads(testbed.cluster().clientConfig(), startNanos, clients::access);
                     ClusterObserver monitor =
                             new ClusterObserver(actors, testbed.cluster(), load.system(), startNanos)) {
                 observer = Optional.of(monitor);
-                operator = Optional.of(new GroupOperator(testbed.cluster(), load.system(), monitor));
+                operator = Optional.of(new MembershipChanger(testbed.cluster(), load.system(), monitor));
                 return run(testbed, clients, load, monitor, possible);
             }
         }
@@ -107,7 +108,11 @@ final class ChaosRun {
     }
 
     private RunOutcome run(
-            Testbed testbed, ServiceClients clients, Load load, ClusterObserver monitor, List<Nemesis> possible)
+            Testbed testbed,
+            ServiceClients clients,
+            WorkloadClientThreads load,
+            ClusterObserver monitor,
+            List<Nemesis> possible)
             throws InterruptedException {
         log("seed " + plan.seed() + ": " + testbed.nodes().size() + " nodes, " + possible);
         if (!await(testbed, HEALTH_TIMEOUT, monitor::isHealthy)) {
@@ -124,10 +129,10 @@ final class ChaosRun {
         load.stop();
         long endNanos = now();
         log("stopping the clients");
-        List<Check> checks = check(testbed, clients, load, monitor);
+        List<PropertyCheckResult> checks = check(testbed, clients, load, monitor);
         if (testbed.cluster().isClosed()) {
             throw new InterruptedException("the run was interrupted");
-        } else if (!checks.stream().allMatch(Check::isOk)) {
+        } else if (!checks.stream().allMatch(PropertyCheckResult::isOk)) {
             out.accept(testbed.cluster().lastOutput());
         }
         return new RunOutcome(
@@ -142,26 +147,28 @@ final class ChaosRun {
                 checks);
     }
 
-    private List<Check> check(Testbed testbed, ServiceClients clients, Load load, ClusterObserver monitor)
+    private List<PropertyCheckResult> check(
+            Testbed testbed, ServiceClients clients, WorkloadClientThreads load, ClusterObserver monitor)
             throws InterruptedException {
         stall = stall.or(() -> unexpectedExit(testbed));
         boolean healthy = await(testbed, HEALTH_TIMEOUT, monitor::isHealthy);
-        List<Check> ofService = healthy ? clients.checks() : List.of(); // No client writes after this point.
+        List<PropertyCheckResult> ofService =
+                healthy ? clients.checks() : List.of(); // No client writes after this point.
         boolean settled =
                 healthy && await(testbed, HEALTH_TIMEOUT, () -> monitor.isHealthy() && monitor.haveAppliedTheSame());
         load.readAllKeys();
         OptionalLong counter = load.readCounter();
         boolean identical = settled
                 && await(testbed, HEALTH_TIMEOUT, () -> monitor.haveAppliedTheSame() && monitor.haveTheSameState());
-        List<Check> checks = new ArrayList<>(List.of(
-                Checks.linearizable(load.storeOperations()),
-                Checks.noAcknowledgedWriteIsLost(load.storeOperations()),
-                Checks.counterIsExact(load.counterOperations(), counter),
-                new Check(
+        List<PropertyCheckResult> checks = new ArrayList<>(List.of(
+                HistoryPropertyChecks.linearizable(load.storeOperations()),
+                HistoryPropertyChecks.noAcknowledgedWriteIsLost(load.storeOperations()),
+                HistoryPropertyChecks.counterIsExact(load.counterOperations(), counter),
+                new PropertyCheckResult(
                         "replicas are alike",
                         identical,
                         identical ? "the same entries applied, equal checksums of both states" : monitor.describe()),
-                Checks.recovers(faults.size(), stall.or(() -> invariantViolation(testbed)))));
+                HistoryPropertyChecks.recovers(faults.size(), stall.or(() -> invariantViolation(testbed)))));
         checks.addAll(ofService);
         return checks;
     }

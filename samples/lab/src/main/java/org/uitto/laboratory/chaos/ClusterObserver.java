@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Replicas;
+import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -51,7 +51,7 @@ final class ClusterObserver implements AutoCloseable {
     private final Thread thread = new Thread(this::observe, "observer");
     private final Map<String, Observation> last = new HashMap<>();
     private final List<Observation> history = new ArrayList<>();
-    private final Map<SampleActor, Replicas> latest = new HashMap<>();
+    private final Map<SampleActor, ReplicaStatuses> latest = new HashMap<>();
     private long pollCount;
     private volatile boolean closed;
 
@@ -73,9 +73,10 @@ final class ClusterObserver implements AutoCloseable {
     private void observe() {
         try {
             while (!closed) {
-                CompletableFuture<Replicas> store = Replicas.ask(system, cluster, actors.get(0), STATUS_TIMEOUT);
-                CompletableFuture<Replicas> counter =
-                        Replicas.ask(system, cluster, SampleActor.COUNTER, STATUS_TIMEOUT);
+                CompletableFuture<ReplicaStatuses> store =
+                        ReplicaStatuses.ask(system, cluster, actors.get(0), STATUS_TIMEOUT);
+                CompletableFuture<ReplicaStatuses> counter =
+                        ReplicaStatuses.ask(system, cluster, SampleActor.COUNTER, STATUS_TIMEOUT);
                 TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
                 record(store.join(), counter.join());
             }
@@ -84,7 +85,7 @@ final class ClusterObserver implements AutoCloseable {
         }
     }
 
-    private synchronized void record(Replicas store, Replicas counter) {
+    private synchronized void record(ReplicaStatuses store, ReplicaStatuses counter) {
         latest.put(actors.get(0), store);
         latest.put(SampleActor.COUNTER, counter);
         pollCount++;
@@ -99,7 +100,7 @@ final class ClusterObserver implements AutoCloseable {
         }
     }
 
-    private Observation seen(long nanos, String node, Replicas store) {
+    private Observation seen(long nanos, String node, ReplicaStatuses store) {
         Optional<ReplicaStatus> status = store.of(node);
         if (!cluster.isRunning(node)) {
             return new Observation(nanos, node, NodeState.DOWN, 0);
@@ -171,8 +172,8 @@ final class ClusterObserver implements AutoCloseable {
         return actors.stream().allMatch(actor -> replicas(actor).haveSameState());
     }
 
-    private Replicas replicas(SampleActor actor) {
-        return latest.getOrDefault(actor, Replicas.unknown());
+    private ReplicaStatuses replicas(SampleActor actor) {
+        return latest.getOrDefault(actor, ReplicaStatuses.unknown());
     }
 
     /** Returns the observed state changes in chronological order. */

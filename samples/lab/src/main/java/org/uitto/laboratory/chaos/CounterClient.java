@@ -24,12 +24,12 @@ final class CounterClient {
 
     private final ActorSystem<?> system;
     private final ActorRef<Counter.Command> counter;
-    private final Recorder<Input, Long> recorder;
+    private final OperationHistoryRecorder<Input, Long> recorder;
     private final String id;
     private final Duration timeout;
 
     /** @param timeout the reply timeout */
-    CounterClient(ActorSystem<?> system, Recorder<Input, Long> recorder, String id, Duration timeout) {
+    CounterClient(ActorSystem<?> system, OperationHistoryRecorder<Input, Long> recorder, String id, Duration timeout) {
         this.system = system;
         this.counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
         this.recorder = recorder;

@@ -37,13 +37,13 @@ final class EtcdClients implements ServiceClients {
     }
 
     @Override
-    public StoreAccess access(ActorSystem<?> system) {
-        return new EtcdAccess(nodes, accesses++, Load.REPLY_TIMEOUT);
+    public StoreConnection access(ActorSystem<?> system) {
+        return new EtcdStoreConnection(nodes, accesses++, WorkloadClientThreads.REPLY_TIMEOUT);
     }
 
     /** Waits for all watches to catch up, and checks that they are complete. */
     @Override
-    public List<Check> checks() throws InterruptedException {
+    public List<PropertyCheckResult> checks() throws InterruptedException {
         long last = KVGrpc.newBlockingStub(nodes.get(0))
                 .withWaitForReady()
                 .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -58,7 +58,7 @@ final class EtcdClients implements ServiceClients {
         }
         List<List<Event>> seen = new ArrayList<>();
         watches.forEach(watch -> seen.add(watch.events()));
-        return List.of(Checks.watchesAreComplete(seen, last));
+        return List.of(HistoryPropertyChecks.watchesAreComplete(seen, last));
     }
 
     @Override

@@ -17,7 +17,7 @@ final class RedisClients implements ServiceClients {
 
     private final List<String> nodes;
     private final QueueClients queue;
-    private final List<RedisAccess> accesses = new ArrayList<>();
+    private final List<RedisStoreConnection> accesses = new ArrayList<>();
 
     RedisClients(LocalCluster cluster) {
         this.nodes = cluster.nodes().stream().map(cluster::redis).toList();
@@ -25,8 +25,9 @@ final class RedisClients implements ServiceClients {
     }
 
     @Override
-    public StoreAccess access(ActorSystem<?> system) {
-        RedisAccess access = new RedisAccess(nodes, accesses.size(), Load.REPLY_TIMEOUT);
+    public StoreConnection access(ActorSystem<?> system) {
+        RedisStoreConnection access =
+                new RedisStoreConnection(nodes, accesses.size(), WorkloadClientThreads.REPLY_TIMEOUT);
         accesses.add(access);
         return access;
     }
@@ -41,17 +42,17 @@ final class RedisClients implements ServiceClients {
     }
 
     @Override
-    public List<Check> checks() throws InterruptedException {
+    public List<PropertyCheckResult> checks() throws InterruptedException {
         List<String> violations = queue.finish();
-        return List.of(new Check(
+        return List.of(new PropertyCheckResult(
                 "queue is exact",
                 violations.isEmpty(),
-                violations.isEmpty() ? queue.counts() : Checks.shortened(violations)));
+                violations.isEmpty() ? queue.counts() : HistoryPropertyChecks.shortened(violations)));
     }
 
     @Override
     public void close() {
         queue.close();
-        accesses.forEach(RedisAccess::close);
+        accesses.forEach(RedisStoreConnection::close);
     }
 }

@@ -27,14 +27,14 @@ record RunOutcome(
         ChaosRun.Plan plan,
         List<String> nodes,
         long endNanos,
-        List<Operation<StoreInput, StoreReply>> store,
+        List<Operation<StoreOperation, StoreReply>> store,
         List<Operation<CounterClient.Input, Long>> counter,
         List<FaultRecord> faults,
         Map<Nemesis, String> skipped,
         List<Observation> seen,
-        List<Check> checks) {
+        List<PropertyCheckResult> checks) {
     boolean isOk() {
-        return checks.stream().allMatch(Check::isOk);
+        return checks.stream().allMatch(PropertyCheckResult::isOk);
     }
 
     /** Returns the number of operations of all clients with this outcome. */

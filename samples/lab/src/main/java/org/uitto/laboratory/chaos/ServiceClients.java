@@ -12,18 +12,18 @@ interface ServiceClients extends AutoCloseable {
         return switch (service) {
             case ETCD -> new EtcdClients(cluster);
             case REDIS -> new RedisClients(cluster);
-            default -> system -> new KeyedStoreAccess(system, Load.REPLY_TIMEOUT);
+            default -> system -> new KeyedStoreConnection(system, WorkloadClientThreads.REPLY_TIMEOUT);
         };
     }
 
     /** Creates the access for one key-value client, which may use {@code system}. */
-    StoreAccess access(ActorSystem<?> system);
+    StoreConnection access(ActorSystem<?> system);
 
     /** Starts the clients of the other features. */
     default void start() throws InterruptedException {}
 
     /** Checks the observations of those clients; all nodes must be healthy. */
-    default List<Check> checks() throws InterruptedException {
+    default List<PropertyCheckResult> checks() throws InterruptedException {
         return List.of();
     }
 

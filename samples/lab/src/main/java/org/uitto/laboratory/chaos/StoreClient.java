@@ -4,13 +4,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.IntSupplier;
-import org.uitto.laboratory.chaos.StoreInput.Verb;
+import org.uitto.laboratory.chaos.StoreOperation.Verb;
 import org.uitto.testkit.Operation;
 
 /** A client that runs seeded random operations, one at a time, on the keys of its group. Used by one thread. */
 final class StoreClient {
-    private final StoreAccess store;
-    private final Recorder<StoreInput, StoreReply> recorder;
+    private final StoreConnection store;
+    private final OperationHistoryRecorder<StoreOperation, StoreReply> recorder;
     private final IntSupplier ids;
     private final Map<String, String> seen = new HashMap<>();
     private int id;
@@ -21,7 +21,7 @@ final class StoreClient {
      *
      * @param ids supplies a new client id after each operation with an unknown outcome
      */
-    StoreClient(StoreAccess store, Recorder<StoreInput, StoreReply> recorder, IntSupplier ids) {
+    StoreClient(StoreConnection store, OperationHistoryRecorder<StoreOperation, StoreReply> recorder, IntSupplier ids) {
         this.store = store;
         this.recorder = recorder;
         this.ids = ids;
@@ -34,28 +34,28 @@ final class StoreClient {
     }
 
     /** Generates a random operation on {@code key}, with a unique value. */
-    StoreInput randomInput(String key, Random random) {
+    StoreOperation randomInput(String key, Random random) {
         int percent = random.nextInt(100);
         String fresh = "c" + id + "-" + ++written;
         if (StoreKeys.isAppendOnly(key)) {
             return percent < 60
-                    ? new StoreInput(Verb.APPEND, key, fresh + ";", "")
-                    : new StoreInput(Verb.GET, key, "", "");
+                    ? new StoreOperation(Verb.APPEND, key, fresh + ";", "")
+                    : new StoreOperation(Verb.GET, key, "", "");
         } else if (percent < 35) {
-            return new StoreInput(Verb.GET, key, "", "");
+            return new StoreOperation(Verb.GET, key, "", "");
         } else if (percent < 60) {
-            return new StoreInput(Verb.PUT, key, fresh, "");
+            return new StoreOperation(Verb.PUT, key, fresh, "");
         } else if (percent < 75) {
-            return new StoreInput(Verb.APPEND, key, "+" + fresh, "");
+            return new StoreOperation(Verb.APPEND, key, "+" + fresh, "");
         }
         return percent < 95
-                ? new StoreInput(Verb.CAS, key, fresh, seen.getOrDefault(key, "nothing"))
-                : new StoreInput(Verb.DELETE, key, "", "");
+                ? new StoreOperation(Verb.CAS, key, fresh, seen.getOrDefault(key, "nothing"))
+                : new StoreOperation(Verb.DELETE, key, "", "");
     }
 
     /** Executes {@code input} once and waits for its outcome. */
-    Operation.Outcome run(StoreInput input) throws InterruptedException {
-        Operation<StoreInput, StoreReply> operation =
+    Operation.Outcome run(StoreOperation input) throws InterruptedException {
+        Operation<StoreOperation, StoreReply> operation =
                 recorder.record(() -> String.valueOf(id), input, () -> store.call(input));
         StoreReply reply = operation.result();
         if (reply == null) {

@@ -13,13 +13,13 @@ final class StoreHistory {
     private StoreHistory() {}
 
     /** Writes {@code operations} in call order. */
-    static void write(Path file, List<Operation<StoreInput, StoreReply>> operations) throws IOException {
+    static void write(Path file, List<Operation<StoreOperation, StoreReply>> operations) throws IOException {
         Files.write(file, operations.stream().map(StoreHistory::line).toList());
     }
 
     /** Formats one operation. */
-    static String line(Operation<StoreInput, StoreReply> operation) {
-        StoreInput input = operation.input();
+    static String line(Operation<StoreOperation, StoreReply> operation) {
+        StoreOperation input = operation.input();
         StoreReply reply = operation.result();
         return ClientHistory.line(
                 Long.parseLong(operation.client()),
@@ -32,7 +32,7 @@ final class StoreHistory {
                         reply == null ? null : toModelOutput(input, reply)));
     }
 
-    private static RegisterModel.Input toModelInput(StoreInput input) {
+    private static RegisterModel.Input toModelInput(StoreOperation input) {
         return switch (input.verb()) {
             case GET -> new RegisterModel.Get(input.key());
             case PUT -> new RegisterModel.Put(input.key(), input.value());
@@ -42,8 +42,8 @@ final class StoreHistory {
         };
     }
 
-    private static String toModelOutput(StoreInput input, StoreReply reply) {
-        if (input.verb() == StoreInput.Verb.CAS) {
+    private static String toModelOutput(StoreOperation input, StoreReply reply) {
+        if (input.verb() == StoreOperation.Verb.CAS) {
             return reply.ok() ? RegisterModel.SET : RegisterModel.NOT_SET;
         }
         return reply.value().orElse(RegisterModel.ABSENT); // Stored values are never empty.

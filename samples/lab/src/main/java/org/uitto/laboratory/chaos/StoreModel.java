@@ -4,14 +4,14 @@ import java.util.Optional;
 import org.uitto.testkit.SequentialModel;
 
 /** The sequential specification of the store, per key, against which histories are checked. */
-final class StoreModel implements SequentialModel<Optional<String>, StoreInput, StoreReply> {
+final class StoreModel implements SequentialModel<Optional<String>, StoreOperation, StoreReply> {
     @Override
     public Optional<String> initial() {
         return Optional.empty();
     }
 
     @Override
-    public Step<Optional<String>, StoreReply> apply(Optional<String> state, StoreInput input) {
+    public Step<Optional<String>, StoreReply> apply(Optional<String> state, StoreOperation input) {
         return switch (input.verb()) {
             case GET -> new Step<>(state, StoreReply.found(state));
             case PUT -> new Step<>(Optional.of(input.value()), StoreReply.DONE);
@@ -25,12 +25,12 @@ final class StoreModel implements SequentialModel<Optional<String>, StoreInput, 
     }
 
     @Override
-    public Object part(StoreInput input) {
+    public Object part(StoreOperation input) {
         return input.key();
     }
 
     @Override
-    public boolean isRead(StoreInput input) {
-        return input.verb() == StoreInput.Verb.GET;
+    public boolean isRead(StoreOperation input) {
+        return input.verb() == StoreOperation.Verb.GET;
     }
 }

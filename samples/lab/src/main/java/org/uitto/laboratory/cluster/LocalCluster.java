@@ -46,7 +46,8 @@ public final class LocalCluster implements AutoCloseable {
      * @param joining the ids of additional nodes on loopback, which are not yet members and know the others only as
      *     contact points
      */
-    public record Options(String settings, List<String> javaOptions, Placement placement, List<String> joining) {
+    public record Options(
+            String settings, List<String> javaOptions, NodeHostPlacement placement, List<String> joining) {
         /** The default options. */
         public static final Options NONE = new Options("", List.of());
 
@@ -61,7 +62,7 @@ public final class LocalCluster implements AutoCloseable {
         }
 
         /** Returns these options with a different placement. */
-        public Options at(Placement elsewhere) {
+        public Options at(NodeHostPlacement elsewhere) {
             return new Options(settings, javaOptions, elsewhere, joining);
         }
 

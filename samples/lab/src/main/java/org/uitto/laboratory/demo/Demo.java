@@ -11,9 +11,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Replicas;
+import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.counter.Counter;
@@ -44,19 +44,19 @@ final class Demo {
     private static final long SHOW_PLAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Plan plan;
-    private final Screen screen;
+    private final DemoConsoleOutput screen;
     private final OutcomeRecorder tally = new OutcomeRecorder();
     private long startNanos = System.nanoTime();
 
     // The state that each poll updates.
-    private Replicas replicas = Replicas.unknown();
+    private ReplicaStatuses replicas = ReplicaStatuses.unknown();
     private Optional<String> victim = Optional.empty();
     private long killedAtNanos;
     private int failoversShown;
     private long shownAtNanos = startNanos;
     private long shownAcknowledged;
 
-    Demo(Plan plan, Screen screen) {
+    Demo(Plan plan, DemoConsoleOutput screen) {
         this.plan = plan;
         this.screen = screen;
     }
@@ -71,7 +71,7 @@ final class Demo {
             cluster.startAll();
             ActorSystem<Void> client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
             try {
-                Verdict verdict = run(cluster, client, faults, page);
+                DemoResult verdict = run(cluster, client, faults, page);
                 if (!verdict.isOk()) {
                     screen.print(cluster.lastOutput());
                 }
@@ -91,7 +91,7 @@ final class Demo {
         }
     }
 
-    private Verdict run(LocalCluster cluster, ActorSystem<Void> client, ManualFaults faults, WebAddress page)
+    private DemoResult run(LocalCluster cluster, ActorSystem<Void> client, ManualFaults faults, WebAddress page)
             throws InterruptedException, TimeoutException {
         await(cluster, client, "the nodes did not elect a leader", () -> replicas.areComplete());
         startNanos = System.nanoTime();
@@ -103,8 +103,8 @@ final class Demo {
             screen.print("Press Enter to stop.");
         }
         ActorRef<Counter.Command> counter = Raft.get(client).ref(Counter.Command.class, Counter.NAME);
-        ClosedLoop<Counter.Command, Counter.Value> writer =
-                new ClosedLoop<>(client, counter, replyTo -> new Counter.Add(1, replyTo), COMMAND_TIMEOUT, tally);
+        ClosedLoopLoadGenerator<Counter.Command, Counter.Value> writer = new ClosedLoopLoadGenerator<>(
+                client, counter, replyTo -> new Counter.Add(1, replyTo), COMMAND_TIMEOUT, tally);
         writer.start(plan.inFlight(), plan.exactly() > 0 ? plan.exactly() : Long.MAX_VALUE);
         write(cluster, client, faults);
         screen.event(seconds(), "stopping the client; waiting for commands in flight");
@@ -121,8 +121,8 @@ final class Demo {
                         + replicas.of("a").map(ReplicaStatus::appliedIndex).orElse(0L)
                         + " entries, and their states are " + (replicas.haveSameState() ? "the same" : "different"));
         return plan.exactly() > 0
-                ? Verdict.exactly(plan.exactly(), tally, value, replicas.haveSameState())
-                : Verdict.of(tally, value, replicas.haveSameState());
+                ? DemoResult.exactly(plan.exactly(), tally, value, replicas.haveSameState())
+                : DemoResult.of(tally, value, replicas.haveSameState());
     }
 
     /** Kills leaders while the client writes, until the run is over and no failover is in progress. */
@@ -165,7 +165,7 @@ final class Demo {
         if (plan.exactly() > 0) {
             return () -> tally.counts().total() >= plan.exactly();
         } else if (plan.stay()) {
-            CompletableFuture<Void> entered = Screen.enter();
+            CompletableFuture<Void> entered = DemoConsoleOutput.enter();
             return () -> entered.isDone() || cluster.isClosed();
         }
         long endNanos = startNanos + TimeUnit.SECONDS.toNanos(plan.seconds());
@@ -184,7 +184,8 @@ final class Demo {
 
     /** Polls and displays the cluster, and restarts the killed node once the failover is complete. */
     private void poll(LocalCluster cluster, ActorSystem<Void> client) throws InterruptedException, TimeoutException {
-        CompletableFuture<Replicas> pending = Replicas.ask(client, cluster, SampleActor.COUNTER, STATUS_TIMEOUT);
+        CompletableFuture<ReplicaStatuses> pending =
+                ReplicaStatuses.ask(client, cluster, SampleActor.COUNTER, STATUS_TIMEOUT);
         TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         replicas = join(pending, "the status of the nodes could not be queried");
         if (tally.failovers().size() > failoversShown) {

@@ -67,7 +67,8 @@ public final class DemoCommand implements Callable<Integer> {
         if (exactly > 0) {
             atLeast("--exactly", exactly, inFlightCount);
         }
-        Screen screen = new Screen(spec.commandLine().getOut(), !plain && Terminal.isInteractive(), Colours.inOutput());
+        DemoConsoleOutput screen = new DemoConsoleOutput(
+                spec.commandLine().getOut(), !plain && Terminal.isInteractive(), Colours.inOutput());
         return new Demo(new Demo.Plan(seconds, stay ? 0 : killEvery, inFlightCount, exactly, stay), screen).run()
                 ? ExitCode.OK
                 : ExitCode.FAILED;

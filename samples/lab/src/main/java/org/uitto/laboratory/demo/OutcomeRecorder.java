@@ -6,12 +6,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
 /** Records the outcome of each increment and the duration of each failover. Thread-safe. */
-final class OutcomeRecorder implements ClosedLoop.Listener<Counter.Value> {
+final class OutcomeRecorder implements ClosedLoopLoadGenerator.Listener<Counter.Value> {
     /** The number of increments by outcome. */
     record Counts(long acknowledged, long unknown, long withoutEffect) {
         long total() {

@@ -84,7 +84,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
             defaultValue = "uitto.journal",
             paramLabel = "ID",
             description = "The journal's plugin id; pass its classes and -D settings on the Java command line. "
-                    + NoJournal.PLUGIN + " stores nothing, and shows the limit of Pekko's persistent actors."
+                    + NoOpJournal.PLUGIN + " stores nothing, and shows the limit of Pekko's persistent actors."
                     + " Default: ${DEFAULT-VALUE}.")
     private String plugin = "uitto.journal";
 
@@ -108,7 +108,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
         FsyncBaseline append = new FsyncBaseline(folder, FsyncBaseline.Mode.APPEND);
         try {
             if (!json) {
-                spec.commandLine().getOut().println(Comparison.HEADER);
+                spec.commandLine().getOut().println(FsyncBaselineComparison.HEADER);
             }
             for (WritePattern shape : shapes) {
                 warmUp(folder, shape);
@@ -126,24 +126,25 @@ public final class JournalBenchCommand implements Callable<Integer> {
 
     private void warmUp(Path folder, WritePattern shape) throws IOException, InterruptedException, TimeoutException {
         int maxWriters = writers.stream().mapToInt(Integer::intValue).max().orElseThrow();
-        Load load = start(folder, new BenchParameters(shape, maxWriters, payloads.get(0)));
+        WriteLoadGenerator load = start(folder, new BenchParameters(shape, maxWriters, payloads.get(0)));
         load.run(Duration.ofSeconds(warmup));
         load.stop();
         remove(folder.resolve("journal"));
     }
 
-    private Load start(Path folder, BenchParameters work) throws IOException {
+    private WriteLoadGenerator start(Path folder, BenchParameters work) throws IOException {
         Path journal = folder.resolve("journal");
         return work.shape() == WritePattern.ENGINE
-                ? new EngineLoad(journal, work)
+                ? new SegmentStoreWriteLoad(journal, work)
                 : new JournalLoad(plugin, journal, work);
     }
 
-    private Comparison measure(FsyncBaseline overwrite, FsyncBaseline append, Path folder, BenchParameters work)
+    private FsyncBaselineComparison measure(
+            FsyncBaseline overwrite, FsyncBaseline append, Path folder, BenchParameters work)
             throws IOException, InterruptedException, TimeoutException {
-        Comparison comparison = new Comparison(work);
+        FsyncBaselineComparison comparison = new FsyncBaselineComparison(work);
         Duration round = Duration.ofMillis(millis);
-        Load load = start(folder, work);
+        WriteLoadGenerator load = start(folder, work);
         load.run(round);
         for (int i = 0; i < rounds; i++) {
             comparison.add(
@@ -156,7 +157,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
         return comparison;
     }
 
-    private void print(Comparison comparison) throws JsonProcessingException {
+    private void print(FsyncBaselineComparison comparison) throws JsonProcessingException {
         PrintWriter out = spec.commandLine().getOut();
         out.println(json ? new ObjectMapper().writeValueAsString(comparison.fields()) : comparison.row());
         out.flush();

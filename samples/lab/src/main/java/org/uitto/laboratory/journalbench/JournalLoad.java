@@ -15,7 +15,7 @@ import org.apache.pekko.actor.ActorSystem;
 import scala.concurrent.Await;
 
 /** An actor system whose persistent actors write to a journal. */
-final class JournalLoad implements Load {
+final class JournalLoad implements WriteLoadGenerator {
     private static final long TIMEOUT_SECONDS = 60;
 
     private final ActorSystem system;
@@ -32,9 +32,9 @@ final class JournalLoad implements Load {
                 "WARNING",
                 "uitto.journal.directory",
                 folder.toString(),
-                NoJournal.PLUGIN + ".class",
-                NoJournal.class.getName(),
-                NoJournal.PLUGIN + ".plugin-dispatcher",
+                NoOpJournal.PLUGIN + ".class",
+                NoOpJournal.class.getName(),
+                NoOpJournal.PLUGIN + ".plugin-dispatcher",
                 "pekko.actor.default-dispatcher"));
         system = ActorSystem.create("journal-bench", ConfigFactory.load(config));
         byte[] event = new byte[work.eventBytes()];
@@ -42,16 +42,16 @@ final class JournalLoad implements Load {
         int actorCount = work.shape().actors(work.writers());
         for (int i = 0; i < actorCount; i++) {
             int share = work.writers() / actorCount + (i < work.writers() % actorCount ? 1 : 0);
-            actors.add(system.actorOf(Writer.props("writer-" + i, work.shape(), share, event)));
+            actors.add(system.actorOf(PersistentWriterActor.props("writer-" + i, work.shape(), share, event)));
         }
     }
 
     @Override
     public Measurement run(Duration duration) throws InterruptedException, TimeoutException {
-        Writer.Run run = new Writer.Run(actors.size());
+        PersistentWriterActor.Run run = new PersistentWriterActor.Run(actors.size());
         Duration cpuBefore = CpuClock.now();
         long startNanos = System.nanoTime();
-        actors.forEach(actor -> actor.tell(new Writer.Start(run), ActorRef.noSender()));
+        actors.forEach(actor -> actor.tell(new PersistentWriterActor.Start(run), ActorRef.noSender()));
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         Measurement measured = new Measurement(
                 run.latencyNanos.getIntervalHistogram(),

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Placement;
+import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.nemesis.Nemesis.Need;
 
@@ -33,9 +33,10 @@ public final class Testbed implements AutoCloseable {
 
     private final FaultEnvironment environment;
     private final LocalCluster cluster;
-    private final Supplier<Optional<Operator>> operator;
+    private final Supplier<Optional<NodeAdminRequests>> operator;
 
-    private Testbed(FaultEnvironment environment, LocalCluster cluster, Supplier<Optional<Operator>> operator) {
+    private Testbed(
+            FaultEnvironment environment, LocalCluster cluster, Supplier<Optional<NodeAdminRequests>> operator) {
         this.environment = environment;
         this.cluster = cluster;
         this.operator = operator;
@@ -54,7 +55,7 @@ public final class Testbed implements AutoCloseable {
             Set<Nemesis> nemeses,
             List<SampleActor> actors,
             LocalCluster.Options options,
-            Supplier<Optional<Operator>> operator) {
+            Supplier<Optional<NodeAdminRequests>> operator) {
         FaultEnvironment environment = new FaultEnvironment(nodes);
         try {
             environment.prepare(nemeses);
@@ -264,7 +265,7 @@ public final class Testbed implements AutoCloseable {
     }
 
     /** The nodes' placement, and the resources prepared for their faults. */
-    private static final class FaultEnvironment implements Placement {
+    private static final class FaultEnvironment implements NodeHostPlacement {
         private final List<String> nodes;
         private final Map<Need, String> missing = new EnumMap<>(Need.class);
         private Optional<Path> folder = Optional.empty();

@@ -16,9 +16,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoop;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.Replicas;
+import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.counter.Counter;
@@ -84,7 +84,7 @@ final class Soak implements AutoCloseable {
     /** Runs the plan: a third of the additions with all nodes, a third while one is down, the rest while it catches up. */
     Outcome run() throws InterruptedException, ExecutionException, TimeoutException {
         await("the nodes elect a leader", "start", () -> replicas().areComplete());
-        ClosedLoop<Counter.Command, Counter.Value> load = new ClosedLoop<>(
+        ClosedLoopLoadGenerator<Counter.Command, Counter.Value> load = new ClosedLoopLoadGenerator<>(
                 client, counter, replyTo -> new Counter.Add(1, replyTo), REPLY_TIMEOUT, new Listener());
         long third = plan.additions() / 3;
         load.start(plan.inFlight());
@@ -148,8 +148,8 @@ final class Soak implements AutoCloseable {
         return replicas().of(node).map(ReplicaStatus::appliedIndex).orElse(0L);
     }
 
-    private Replicas replicas() {
-        return Replicas.ask(client, cluster, SampleActor.COUNTER, Duration.ofSeconds(2))
+    private ReplicaStatuses replicas() {
+        return ReplicaStatuses.ask(client, cluster, SampleActor.COUNTER, Duration.ofSeconds(2))
                 .join();
     }
 
@@ -172,7 +172,7 @@ final class Soak implements AutoCloseable {
         cluster.close();
     }
 
-    private final class Listener implements ClosedLoop.Listener<Counter.Value> {
+    private final class Listener implements ClosedLoopLoadGenerator.Listener<Counter.Value> {
         @Override
         public void onReply(long sentNanos, Counter.Value reply) {
             latencies.recordValue(System.nanoTime() - sentNanos);

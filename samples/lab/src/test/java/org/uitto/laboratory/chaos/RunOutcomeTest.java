@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.chaos.ClusterObserver.NodeState;
 import org.uitto.laboratory.chaos.ClusterObserver.Observation;
-import org.uitto.laboratory.chaos.StoreInput.Verb;
+import org.uitto.laboratory.chaos.StoreOperation.Verb;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.nemesis.Nemesis;
 import org.uitto.testkit.Operation;
@@ -21,18 +21,18 @@ import org.uitto.testkit.Operation.Outcome;
 class RunOutcomeTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private static Operation<StoreInput, StoreReply> get(long atSecond, Outcome outcome) {
+    private static Operation<StoreOperation, StoreReply> get(long atSecond, Outcome outcome) {
         StoreReply answer = outcome == Outcome.OK ? StoreReply.found(Optional.empty()) : null;
         return new Operation<>(
                 "1",
-                new StoreInput(Verb.GET, "k", "", ""),
+                new StoreOperation(Verb.GET, "k", "", ""),
                 atSecond * SECOND,
                 atSecond * SECOND + SECOND / 2,
                 outcome,
                 answer);
     }
 
-    private static RunOutcome run(Check... checks) {
+    private static RunOutcome run(PropertyCheckResult... checks) {
         return new RunOutcome(
                 new ChaosRun.Plan(Duration.ofSeconds(20), List.of(Nemesis.KILL), 3, SampleActor.KV, 7),
                 List.of("a", "b", "c"),
@@ -50,7 +50,7 @@ class RunOutcomeTest {
 
     @Test
     void countsOperationsAndMeasuresOutages() {
-        RunOutcome run = run(new Check("good", true, ""));
+        RunOutcome run = run(new PropertyCheckResult("good", true, ""));
 
         assertEquals(
                 "verdict: ok operations=5 acknowledged=3 failed=1 unknown=1 faults=1 longest-pause-ms=10500 seed=7",
@@ -61,7 +61,8 @@ class RunOutcomeTest {
 
     @Test
     void failsIfAnyCheckFails() {
-        RunOutcome run = run(new Check("good", true, ""), new Check("bad", false, "lost <it>"));
+        RunOutcome run =
+                run(new PropertyCheckResult("good", true, ""), new PropertyCheckResult("bad", false, "lost <it>"));
 
         assertFalse(run.isOk());
         assertTrue(run.verdict().startsWith("verdict: failed "), run::verdict);
@@ -71,7 +72,7 @@ class RunOutcomeTest {
 
     @Test
     void theReportShowsViolationsFaultsAndRoles() {
-        String page = ReportPage.of(run(new Check("bad", false, "lost <it>")));
+        String page = ReportPage.of(run(new PropertyCheckResult("bad", false, "lost <it>")));
 
         assertTrue(page.contains("<span class=\"badge bad\">Violated</span>"), page);
         assertTrue(page.contains("lost &lt;it&gt;") && page.contains("kill -9 a &lt;the leader&gt;"), page);

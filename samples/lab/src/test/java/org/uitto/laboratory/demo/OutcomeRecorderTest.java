@@ -44,11 +44,11 @@ class OutcomeRecorderTest {
         tally.onReply(0, new Counter.Value(1));
         tally.onFailure(0, new ReplicationException.UnknownOutcome(""));
 
-        assertTrue(Verdict.of(tally, 1, true).isOk());
-        assertTrue(Verdict.of(tally, 2, true).isOk());
+        assertTrue(DemoResult.of(tally, 1, true).isOk());
+        assertTrue(DemoResult.of(tally, 2, true).isOk());
         assertEquals(
                 "verdict: ok acknowledged=1 unknown=1 counter=2 failovers=0 failover-p50-ms=0 failover-max-ms=0",
-                Verdict.of(tally, 2, true).toString());
+                DemoResult.of(tally, 2, true).toString());
     }
 
     @Test
@@ -57,7 +57,7 @@ class OutcomeRecorderTest {
 
         assertEquals(
                 List.of("acknowledged additions are missing"),
-                Verdict.of(tally, 0, true).violations());
+                DemoResult.of(tally, 0, true).violations());
     }
 
     @Test
@@ -66,7 +66,7 @@ class OutcomeRecorderTest {
 
         assertEquals(
                 List.of("the counter exceeds the number of possible additions"),
-                Verdict.of(tally, 2, true).violations());
+                DemoResult.of(tally, 2, true).violations());
     }
 
     @Test
@@ -75,12 +75,13 @@ class OutcomeRecorderTest {
         tally.onReply(0, new Counter.Value(1));
 
         assertEquals(
-                List.of("two additions returned 1"), Verdict.of(tally, 2, true).violations());
+                List.of("two additions returned 1"),
+                DemoResult.of(tally, 2, true).violations());
     }
 
     @Test
     void detectsDivergedReplicas() {
-        Verdict verdict = Verdict.of(tally, 0, false);
+        DemoResult verdict = DemoResult.of(tally, 0, false);
 
         assertFalse(verdict.isOk());
         assertTrue(verdict.toString().startsWith("verdict: violated "), verdict.toString());

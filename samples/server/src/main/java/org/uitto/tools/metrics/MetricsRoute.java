@@ -31,7 +31,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.tools.web.WebAddress;
 
@@ -80,7 +80,7 @@ public final class MetricsRoute {
             new ProcessorMetrics().bindTo(first);
             JvmGcMetrics pauses = new JvmGcMetrics();
             pauses.bindTo(first);
-            Stages.direct(system.getWhenTerminated()).thenRun(pauses::close);
+            CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(pauses::close);
             UittoMetrics.bind(system, first);
             awaitGroups(first);
             registry = first;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.Stages;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.tools.commandline.SettingsRefused;
@@ -78,7 +78,7 @@ public final class ReplicaHaltDetector {
                 .exceptionallyCompose(failure ->
                         system.getWhenTerminated().toCompletableFuture().isDone()
                                 ? CompletableFuture.failedStage(failure)
-                                : Stages.after(system, RETRY_DELAY)
+                                : CompletionStageConverter.after(system, RETRY_DELAY)
                                         .thenCompose(waited -> retryUntilReply(system, probe)));
     }
 

@@ -41,7 +41,7 @@ final class BitCommands {
         return number * unit;
     }
 
-    private static Reply set(Call call) {
+    private static Reply set(CommandInvocation call) {
         long offset = offset(call.arg(2), 1);
         if (!call.arg(3).equals(Bytes.of(0)) && !call.arg(3).equals(Bytes.of(1))) {
             throw new RedisError("ERR bit is not an integer or out of range");
@@ -66,7 +66,7 @@ final class BitCommands {
      */
     private record BitRange(long first, long end) {
         /** Parses the optional start, end and {@code BYTE} or {@code BIT} arguments, from index {@code at} on. */
-        static BitRange of(Call call, int at, StringValue bytes) {
+        static BitRange of(CommandInvocation call, int at, StringValue bytes) {
             long unit = 8;
             if (call.count() > at + 3
                     || (call.count() == at + 3 && !call.is(at + 2, "BYTE") && !call.is(at + 2, "BIT"))) {
@@ -83,7 +83,7 @@ final class BitCommands {
         }
     }
 
-    private static Reply count(Call call) {
+    private static Reply count(CommandInvocation call) {
         StringValue bytes = RedisString.partsOf(call.get(call.arg(1), RedisString.class));
         if (call.count() == 3) {
             throw RedisError.syntax();
@@ -101,7 +101,7 @@ final class BitCommands {
         return Reply.of(count);
     }
 
-    private static Reply find(Call call) {
+    private static Reply find(CommandInvocation call) {
         if (!call.arg(2).equals(Bytes.of(0)) && !call.arg(2).equals(Bytes.of(1))) {
             throw new RedisError("ERR The bit argument must be 1 or 0.");
         }
@@ -126,7 +126,7 @@ final class BitCommands {
         return Reply.of(wanted == 0 && call.count() < 5 && range.first < range.end ? range.end : -1);
     }
 
-    private static Reply combine(Call call) {
+    private static Reply combine(CommandInvocation call) {
         boolean isNot = call.is(1, "NOT");
         if (!isNot && !call.is(1, "AND") && !call.is(1, "OR") && !call.is(1, "XOR")) {
             throw RedisError.syntax();

@@ -104,7 +104,7 @@ final class BitFields {
         }
     }
 
-    private static List<Step> steps(Call call) {
+    private static List<Step> steps(CommandInvocation call) {
         List<Step> steps = new ArrayList<>();
         Bytes overflow = WRAP;
         for (int i = 2; i < call.count(); ) {
@@ -128,7 +128,7 @@ final class BitFields {
         return steps;
     }
 
-    static Reply run(Call call, boolean isReadOnly) {
+    static Reply run(CommandInvocation call, boolean isReadOnly) {
         List<Step> steps = steps(call);
         if (isReadOnly && !steps.stream().allMatch(Step::isReading)) {
             throw new RedisError("ERR BITFIELD_RO only supports the GET subcommand");

@@ -52,7 +52,7 @@ public record Command(String name, int arity, Set<Flag> flags, int firstKey, int
          *
          * @throws RedisError if it is rejected, in which case nothing has changed
          */
-        Reply run(Call call);
+        Reply run(CommandInvocation call);
     }
 
     /** @param flags flag names separated by spaces */

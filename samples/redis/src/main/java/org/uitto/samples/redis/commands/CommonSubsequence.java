@@ -52,7 +52,7 @@ final class CommonSubsequence {
         }
     }
 
-    static Reply of(Call call) {
+    static Reply of(CommandInvocation call) {
         boolean wantsLength = false;
         boolean wantsMatches = false;
         boolean hasLengths = false;
@@ -89,7 +89,7 @@ final class CommonSubsequence {
         return new Reply.Map(List.of(Reply.of("matches"), Reply.array(matches), Reply.of("len"), Reply.of(length)));
     }
 
-    private static Bytes text(Call call, int index) {
+    private static Bytes text(CommandInvocation call, int index) {
         Keyspace.Entry entry = call.entry(call.arg(index));
         if (entry != null && !(entry.value() instanceof RedisString)) {
             throw new RedisError("ERR The specified keys must contain string values");

@@ -22,7 +22,7 @@ final class ConsumerGroupCommands {
 
     /** The options after the id. */
     private record Options(boolean isMakingStream, long entriesRead) {
-        static Options of(Call call, boolean isCreating) {
+        static Options of(CommandInvocation call, boolean isCreating) {
             boolean isMakingStream = false;
             long entriesRead = ConsumerGroup.UNKNOWN;
             for (int i = 5; i < call.count(); i++) {
@@ -50,11 +50,11 @@ final class ConsumerGroupCommands {
         return stream;
     }
 
-    private static Stream stream(Call call) {
+    private static Stream stream(CommandInvocation call) {
         return existing(call.get(call.arg(2), Stream.class));
     }
 
-    private static ConsumerGroup group(Call call, Stream stream) {
+    private static ConsumerGroup group(CommandInvocation call, Stream stream) {
         ConsumerGroup group = stream.groups().get(call.arg(3));
         if (group == null) {
             throw noGroup(call);
@@ -63,12 +63,12 @@ final class ConsumerGroupCommands {
     }
 
     /** Returns Redis' error for commands whose third argument is the key and whose fourth is the group. */
-    static RedisError noGroup(Call call) {
+    static RedisError noGroup(CommandInvocation call) {
         return new RedisError(
                 "NOGROUP No such consumer group '" + call.arg(3) + "' for key name '" + call.arg(2) + "'");
     }
 
-    private static Reply create(Call call) {
+    private static Reply create(CommandInvocation call) {
         Options options = Options.of(call, true);
         Stream found = call.get(call.arg(2), Stream.class);
         Stream stream = found == null && options.isMakingStream ? Stream.EMPTY : existing(found);
@@ -80,7 +80,7 @@ final class ConsumerGroupCommands {
         return Reply.OK;
     }
 
-    private static Reply setId(Call call) {
+    private static Reply setId(CommandInvocation call) {
         Options options = Options.of(call, false);
         Stream stream = stream(call);
         ConsumerGroup group = group(call, stream);
@@ -89,7 +89,7 @@ final class ConsumerGroupCommands {
         return Reply.OK;
     }
 
-    private static Reply destroy(Call call) {
+    private static Reply destroy(CommandInvocation call) {
         Stream stream = stream(call);
         if (!stream.groups().contains(call.arg(3))) {
             return Reply.ZERO;
@@ -98,7 +98,7 @@ final class ConsumerGroupCommands {
         return Reply.ONE;
     }
 
-    private static Reply createConsumer(Call call) {
+    private static Reply createConsumer(CommandInvocation call) {
         Stream stream = stream(call);
         ConsumerGroup group = group(call, stream);
         if (group.consumers().contains(call.arg(4))) {
@@ -108,7 +108,7 @@ final class ConsumerGroupCommands {
         return Reply.ONE;
     }
 
-    private static Reply deleteConsumer(Call call) {
+    private static Reply deleteConsumer(CommandInvocation call) {
         Stream stream = stream(call);
         ConsumerGroup group = group(call, stream);
         if (group.consumers().contains(call.arg(4))) {

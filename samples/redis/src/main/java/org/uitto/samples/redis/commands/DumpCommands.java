@@ -76,7 +76,7 @@ final class DumpCommands {
         return sum;
     }
 
-    private static Reply restore(Call call) {
+    private static Reply restore(CommandInvocation call) {
         boolean isReplacing = false;
         boolean isAbsolute = false;
         for (int i = 4; i < call.count(); i++) {
@@ -105,7 +105,7 @@ final class DumpCommands {
         return Reply.OK;
     }
 
-    private static Value read(Call call) {
+    private static Value read(CommandInvocation call) {
         Bytes dump = call.arg(3);
         int end = dump.length() - FOOTER_BYTES;
         if (end < 1

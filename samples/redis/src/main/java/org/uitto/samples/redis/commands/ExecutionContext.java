@@ -25,7 +25,7 @@ final class ExecutionContext {
      * A command that changed the keyspace.
      *
      * @param number its position in the sequence, which seeds its random generator
-     * @param hasWaited whether it had blocked before, see {@link Call#hasWaited}
+     * @param hasWaited whether it had blocked before, see {@link CommandInvocation#hasWaited}
      */
     public record Change(int number, boolean hasWaited, List<Bytes> arguments) {}
 
@@ -72,7 +72,7 @@ final class ExecutionContext {
         Keyspace before = state;
         int touchedBefore = touched.size();
         try {
-            Reply reply = commands.of(arguments).body().run(new Call(this, hasWaited, arguments));
+            Reply reply = commands.of(arguments).body().run(new CommandInvocation(this, hasWaited, arguments));
             if (state != before) {
                 changes.add(new Change(at, hasWaited, arguments));
             }

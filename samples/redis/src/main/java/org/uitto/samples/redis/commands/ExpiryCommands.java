@@ -30,7 +30,7 @@ final class ExpiryCommands {
         });
     }
 
-    private static Reply time(Call call, long sinceMillis, int unit) {
+    private static Reply time(CommandInvocation call, long sinceMillis, int unit) {
         Keyspace.Entry entry = call.entry(call.arg(1));
         if (entry == null || entry.expiresAtMillis() == Keyspace.NEVER) {
             return Reply.of(entry == null ? NO_KEY : NO_EXPIRY);
@@ -38,7 +38,7 @@ final class ExpiryCommands {
         return Reply.of((entry.expiresAtMillis() - sinceMillis + unit / 2) / unit);
     }
 
-    private static Reply expire(Call call, boolean isInSeconds, boolean isAbsolute) {
+    private static Reply expire(CommandInvocation call, boolean isInSeconds, boolean isAbsolute) {
         long number = call.integer(2);
         Conditions conditions = Conditions.of(call);
         long expiresAt = Expiry.of(call, number, isInSeconds, isAbsolute, false);
@@ -51,7 +51,7 @@ final class ExpiryCommands {
     }
 
     private record Conditions(boolean onlyFirst, boolean onlyAgain, boolean onlyLater, boolean onlyEarlier) {
-        static Conditions of(Call call) {
+        static Conditions of(CommandInvocation call) {
             boolean[] wanted = new boolean[4];
             for (int i = 3; i < call.count(); i++) {
                 int which =

@@ -62,12 +62,12 @@ final class HashCommands {
                         .of(hash(call).fields(), (name, field) -> List.of(Reply.of(name), Reply.of(field.value()))));
     }
 
-    private static Hash hash(Call call) {
+    private static Hash hash(CommandInvocation call) {
         Hash hash = call.get(call.arg(1), Hash.class);
         return hash == null ? Hash.EMPTY : hash;
     }
 
-    private static @Nullable Bytes value(Call call, Bytes name) {
+    private static @Nullable Bytes value(CommandInvocation call, Bytes name) {
         return value(hash(call), name);
     }
 
@@ -80,14 +80,14 @@ final class HashCommands {
         return value == null ? Reply.NULL : Reply.of(value);
     }
 
-    private static List<Reply> list(Call call, BiFunction<Bytes, Bytes, List<Reply>> toReply) {
+    private static List<Reply> list(CommandInvocation call, BiFunction<Bytes, Bytes, List<Reply>> toReply) {
         return hash(call).listed().stream()
                 .flatMap(each -> toReply.apply(each.getKey(), each.getValue().value()).stream())
                 .toList();
     }
 
     /** Sets the fields and returns how many are new. */
-    private static int set(Call call) {
+    private static int set(CommandInvocation call) {
         if (call.count() % 2 != 0) {
             throw new RedisError("ERR wrong number of arguments for '"
                     + call.arg(0).toString().toLowerCase(java.util.Locale.ROOT) + "' command");
@@ -101,7 +101,7 @@ final class HashCommands {
         return after.fields().size() - before.fields().size();
     }
 
-    private static Reply delete(Call call) {
+    private static Reply delete(CommandInvocation call) {
         Hash before = hash(call);
         Hash after = before;
         for (Bytes name : call.args().subList(2, call.count())) {
@@ -115,7 +115,7 @@ final class HashCommands {
         return Reply.of(before.fields().size() - after.fields().size());
     }
 
-    private static Reply add(Call call) {
+    private static Reply add(CommandInvocation call) {
         long increment = call.integer(3);
         Bytes before = value(call, call.arg(2));
         if (before != null && !Numbers.isInteger(before)) {
@@ -130,7 +130,7 @@ final class HashCommands {
         return Reply.of(sum);
     }
 
-    private static Reply addDecimals(Call call) {
+    private static Reply addDecimals(CommandInvocation call) {
         if (Double.isInfinite(call.real(3))) {
             throw new RedisError("ERR value is NaN or Infinity");
         }

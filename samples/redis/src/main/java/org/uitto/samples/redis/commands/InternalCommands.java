@@ -47,7 +47,7 @@ public final class InternalCommands {
         return List.of(GROUPS, Bytes.of(configured));
     }
 
-    private static Reply groups(Call call) {
+    private static Reply groups(CommandInvocation call) {
         Long stored = call.keyspace().settings().get(ReplicatedConfig.GROUPS);
         if (stored != null) {
             return Reply.of(stored);
@@ -58,7 +58,7 @@ public final class InternalCommands {
         return Reply.of(call.integer(1));
     }
 
-    private static Reply publish(Call call, long receivers) {
+    private static Reply publish(CommandInvocation call, long receivers) {
         call.publish(call.arg(1), call.arg(2));
         return Reply.of(receivers);
     }
@@ -98,7 +98,7 @@ public final class InternalCommands {
     }
 
     /** Implements {@code CONFIG SET}. */
-    static Reply configSet(Call call) {
+    static Reply configSet(CommandInvocation call) {
         if (!call.is(1, "SET") || call.count() % 2 != 0) {
             throw RedisError.syntax();
         }

@@ -68,15 +68,15 @@ final class KeyCommands {
         return entry == null ? "none" : entry.value().kind().name();
     }
 
-    private static Reply remove(Call call) {
+    private static Reply remove(CommandInvocation call) {
         return Reply.of(call.args().stream().skip(1).filter(call::remove).count());
     }
 
-    private static Reply count(Call call) {
+    private static Reply count(CommandInvocation call) {
         return Reply.of(call.args().stream().skip(1).filter(call::exists).count());
     }
 
-    private static Keyspace.Entry existing(Call call, Bytes key) {
+    private static Keyspace.Entry existing(CommandInvocation call, Bytes key) {
         Keyspace.Entry entry = call.entry(key);
         if (entry == null) {
             throw new RedisError("ERR no such key");
@@ -84,7 +84,7 @@ final class KeyCommands {
         return entry;
     }
 
-    private static boolean rename(Call call, boolean onlyToNew) {
+    private static boolean rename(CommandInvocation call, boolean onlyToNew) {
         Keyspace.Entry entry = existing(call, call.arg(1));
         boolean isSame = call.arg(1).equals(call.arg(2));
         if (onlyToNew && call.exists(call.arg(2))) {
@@ -96,7 +96,7 @@ final class KeyCommands {
         return true;
     }
 
-    private static Reply copy(Call call) {
+    private static Reply copy(CommandInvocation call) {
         boolean isReplacing = false;
         for (int i = 3; i < call.count(); i++) {
             if (call.is(i, "REPLACE")) {
@@ -120,7 +120,7 @@ final class KeyCommands {
         return Reply.ONE;
     }
 
-    private static Reply keys(Call call) {
+    private static Reply keys(CommandInvocation call) {
         Glob pattern = new Glob(call.arg(1));
         List<Reply> found = new ArrayList<>();
         for (Map.Entry<Bytes, Keyspace.Entry> each : call.keyspace().entries()) {
@@ -131,7 +131,7 @@ final class KeyCommands {
         return Reply.array(found);
     }
 
-    private static Reply scan(Call call) {
+    private static Reply scan(CommandInvocation call) {
         Scan scan = new Scan(call, 1);
         String type = scan.type().map(Bytes::toString).orElse("");
         return scan.of(
@@ -143,7 +143,7 @@ final class KeyCommands {
                         : List.of());
     }
 
-    private static Reply randomKey(Call call) {
+    private static Reply randomKey(CommandInvocation call) {
         HashTrie<Keyspace.Entry> entries = call.keyspace().entries();
         Random random = call.random();
         for (int tries = 0; tries < 100 && !entries.isEmpty(); tries++) {
@@ -155,7 +155,7 @@ final class KeyCommands {
         return Reply.NULL; // Nearly all keys have expired and are about to be removed.
     }
 
-    private static Reply clear(Call call) {
+    private static Reply clear(CommandInvocation call) {
         if (call.count() > 2 || (call.count() == 2 && !call.is(1, "SYNC") && !call.is(1, "ASYNC"))) {
             throw RedisError.syntax();
         }

@@ -44,13 +44,13 @@ final class ListCommands {
         ListPopCommands.addTo(all);
     }
 
-    private static RedisList items(Call call) {
+    private static RedisList items(CommandInvocation call) {
         RedisList items = call.get(call.arg(1), RedisList.class);
         return items == null ? RedisList.NONE : items;
     }
 
     /** Stores the modified list, or removes the key if the list is empty. */
-    static void put(Call call, Bytes key, RedisList before, RedisList after) {
+    static void put(CommandInvocation call, Bytes key, RedisList before, RedisList after) {
         if (after.size() == 0) {
             call.remove(key);
         } else if (after.size() != before.size()) {
@@ -58,7 +58,7 @@ final class ListCommands {
         }
     }
 
-    private static Reply push(Call call, boolean isAtEnd) {
+    private static Reply push(CommandInvocation call, boolean isAtEnd) {
         RedisList items = items(call);
         for (Bytes item : call.args().subList(2, call.count())) {
             items = items.plus(isAtEnd, item);
@@ -67,14 +67,14 @@ final class ListCommands {
         return Reply.of(items.size());
     }
 
-    private static RankRange range(Call call) {
+    private static RankRange range(CommandInvocation call) {
         long start = call.integer(2); // Parse errors take precedence over type errors.
         long end = call.integer(3);
         return RankRange.ofRanks(start, end, items(call).size());
     }
 
     /** Returns the index given by the second argument; -1 if it is out of range. */
-    private static int index(Call call) {
+    private static int index(CommandInvocation call) {
         int size = items(call).size();
         if (size == 0) {
             return -1;
@@ -83,7 +83,7 @@ final class ListCommands {
         return index < 0 || index >= size ? -1 : (int) index;
     }
 
-    private static Reply set(Call call) {
+    private static Reply set(CommandInvocation call) {
         RedisList items = items(call);
         if (items.size() == 0) {
             throw new RedisError("ERR no such key");
@@ -96,7 +96,7 @@ final class ListCommands {
         return Reply.OK;
     }
 
-    private static Reply insert(Call call) {
+    private static Reply insert(CommandInvocation call) {
         if (!call.is(2, "BEFORE") && !call.is(2, "AFTER")) {
             throw RedisError.syntax();
         }
@@ -125,7 +125,7 @@ final class ListCommands {
         return positions;
     }
 
-    private static Reply remove(Call call) {
+    private static Reply remove(CommandInvocation call) {
         long count = call.integer(2);
         RedisList before = items(call);
         boolean isAll = count == 0 || count == Long.MIN_VALUE; // MIN_VALUE cannot be negated.
@@ -141,7 +141,7 @@ final class ListCommands {
         return Reply.of(positions.size());
     }
 
-    private static Reply find(Call call) {
+    private static Reply find(CommandInvocation call) {
         long rank = 1;
         long count = -1;
         long maxScanned = 0;
@@ -180,7 +180,7 @@ final class ListCommands {
         return count >= 0 ? Reply.array(found) : found.isEmpty() ? Reply.NULL : found.get(0);
     }
 
-    private static long notNegative(Call call, int option) {
+    private static long notNegative(CommandInvocation call, int option) {
         if (!Numbers.isInteger(call.arg(option + 1)) || call.integer(option + 1) < 0) {
             throw new RedisError(
                     "ERR " + call.arg(option).toString().toUpperCase(java.util.Locale.ROOT) + " can't be negative");

@@ -45,7 +45,7 @@ final class ListPopCommands {
     }
 
     /** Pops up to {@code max} items from one end; null if the list does not exist. */
-    private static @Nullable List<Bytes> pop(Call call, Bytes key, boolean isFromEnd, long max) {
+    private static @Nullable List<Bytes> pop(CommandInvocation call, Bytes key, boolean isFromEnd, long max) {
         RedisList items = call.await(key, RedisList.class);
         if (items == null) {
             return null;
@@ -57,7 +57,7 @@ final class ListPopCommands {
         return items.range(isFromEnd ? new RankRange(size - count, size) : new RankRange(0, count), isFromEnd);
     }
 
-    private static Reply pop(Call call, boolean isFromEnd) {
+    private static Reply pop(CommandInvocation call, boolean isFromEnd) {
         if (call.count() > 3) {
             throw new RedisError("ERR wrong number of arguments for '" + (isFromEnd ? "rpop" : "lpop") + "' command");
         }
@@ -70,7 +70,7 @@ final class ListPopCommands {
         return isSingle ? Reply.of(popped.get(0)) : Reply.bulks(popped);
     }
 
-    private static Reply popFirst(Call call, int at) {
+    private static Reply popFirst(CommandInvocation call, int at) {
         List<Bytes> keys = call.countedKeys(at);
         SortedSetPopCommands.PopOptions portion =
                 SortedSetPopCommands.PopOptions.of(call, at + keys.size() + 1, "LEFT", "RIGHT");
@@ -83,14 +83,14 @@ final class ListPopCommands {
         return Reply.NULL_ARRAY;
     }
 
-    private static boolean isEnd(Call call, int index) {
+    private static boolean isEnd(CommandInvocation call, int index) {
         if (!call.is(index, "LEFT") && !call.is(index, "RIGHT")) {
             throw RedisError.syntax();
         }
         return call.is(index, "RIGHT");
     }
 
-    private static Reply move(Call call, boolean isFromEnd, boolean isToEnd) {
+    private static Reply move(CommandInvocation call, boolean isFromEnd, boolean isToEnd) {
         if (call.await(call.arg(1), RedisList.class) == null) {
             return Reply.NULL;
         }
@@ -104,7 +104,7 @@ final class ListPopCommands {
         return Reply.of(popped.get(0));
     }
 
-    private static Reply moveOrWait(Call call, boolean isFromEnd, boolean isToEnd) {
+    private static Reply moveOrWait(CommandInvocation call, boolean isFromEnd, boolean isToEnd) {
         long timeout = Timeout.seconds(call.arg(call.count() - 1));
         Reply reply = move(call, isFromEnd, isToEnd);
         return reply == Reply.NULL ? call.waitFor(List.of(call.arg(1)), timeout, Reply.NULL_ARRAY) : reply;

@@ -34,15 +34,15 @@ final class PendingEntryCommands {
         all.add("xautoclaim", -6, "write fast", PendingEntryCommands::autoClaim);
     }
 
-    private static @Nullable ConsumerGroup find(Call call, @Nullable Stream stream) {
+    private static @Nullable ConsumerGroup find(CommandInvocation call, @Nullable Stream stream) {
         return stream == null ? null : stream.groups().get(call.arg(2));
     }
 
-    private static RedisError noGroup(Call call) {
+    private static RedisError noGroup(CommandInvocation call) {
         return new RedisError("NOGROUP No such key '" + call.arg(1) + "' or consumer group '" + call.arg(2) + "'");
     }
 
-    private static Reply acknowledge(Call call) {
+    private static Reply acknowledge(CommandInvocation call) {
         Stream stream = call.get(call.arg(1), Stream.class);
         ConsumerGroup before = find(call, stream);
         if (stream == null || before == null) {
@@ -58,7 +58,7 @@ final class PendingEntryCommands {
         return Reply.of(before.pending().size() - after.pending().size());
     }
 
-    private static Reply listPending(Call call) {
+    private static Reply listPending(CommandInvocation call) {
         boolean isSummary = call.count() == 3;
         boolean hasIdle = call.is(3, "IDLE");
         int at = hasIdle ? 5 : 3;
@@ -115,7 +115,7 @@ final class PendingEntryCommands {
 
     /** Claims entries for one consumer, one by one. */
     private static final class Claim {
-        private final Call call;
+        private final CommandInvocation call;
         private final Stream stream;
         private final Bytes consumer;
         private final long minIdle;
@@ -126,7 +126,7 @@ final class PendingEntryCommands {
         private long atMillis;
         private long count = -1;
 
-        Claim(Call call, long minIdle, boolean onlyIds) {
+        Claim(CommandInvocation call, long minIdle, boolean onlyIds) {
             Stream found = call.get(call.arg(1), Stream.class);
             ConsumerGroup before = find(call, found);
             if (found == null || before == null) {
@@ -169,11 +169,11 @@ final class PendingEntryCommands {
         }
     }
 
-    private static long minIdle(Call call) {
+    private static long minIdle(CommandInvocation call) {
         return Math.max(0, number(call, 4, "min-idle-time"));
     }
 
-    private static long number(Call call, int index, String what) {
+    private static long number(CommandInvocation call, int index, String what) {
         if (!Numbers.isInteger(call.arg(index))) {
             throw new RedisError("ERR Invalid " + what + " argument for "
                     + call.arg(0).toString().toUpperCase(java.util.Locale.ROOT));
@@ -190,7 +190,7 @@ final class PendingEntryCommands {
         }
     }
 
-    private static Reply claim(Call call) {
+    private static Reply claim(CommandInvocation call) {
         new Claim(call, 0, true); // A missing group is reported before argument errors.
         long minIdle = minIdle(call);
         int options = 5;
@@ -233,7 +233,7 @@ final class PendingEntryCommands {
         return Reply.array(claim.claimed);
     }
 
-    private static Reply autoClaim(Call call) {
+    private static Reply autoClaim(CommandInvocation call) {
         long minIdle = minIdle(call);
         StreamId start = StreamId.start(call.arg(5));
         long max = DEFAULT_CLAIMS;

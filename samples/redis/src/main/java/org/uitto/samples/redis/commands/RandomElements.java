@@ -25,7 +25,8 @@ final class RandomElements {
      *
      * @param option the option that also requests the values; empty if there is none
      */
-    static <V> Reply reply(Call call, OrderStatisticTree<Bytes, V> tree, String option, Function<V, Reply> toReply) {
+    static <V> Reply reply(
+            CommandInvocation call, OrderStatisticTree<Bytes, V> tree, String option, Function<V, Reply> toReply) {
         if (call.count() == 2) {
             return tree.isEmpty()
                     ? Reply.NULL

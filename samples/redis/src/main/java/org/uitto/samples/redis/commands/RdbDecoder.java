@@ -6,6 +6,7 @@ import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.types.ConsumerGroup;
 import org.uitto.samples.redis.types.ConsumerGroup.Delivery;
+import org.uitto.samples.redis.types.ConsumerGroupLagCalculator;
 import org.uitto.samples.redis.types.Hash;
 import org.uitto.samples.redis.types.OrderStatisticTree;
 import org.uitto.samples.redis.types.RedisList;
@@ -16,7 +17,6 @@ import org.uitto.samples.redis.types.ReplicatedConfig;
 import org.uitto.samples.redis.types.Stream;
 import org.uitto.samples.redis.types.StreamId;
 import org.uitto.samples.redis.types.StreamNode;
-import org.uitto.samples.redis.types.StreamProgress;
 import org.uitto.samples.redis.types.Value;
 
 /** Decodes values from Redis' RDB dump format. */
@@ -24,10 +24,10 @@ final class RdbDecoder {
     private static final int DELETED = 1;
     private static final int SAME_FIELDS = 2;
 
-    private final Call call;
+    private final CommandInvocation call;
 
     /** @param call the current command, whose settings determine the values' encodings */
-    RdbDecoder(Call call) {
+    RdbDecoder(CommandInvocation call) {
         this.call = call;
     }
 
@@ -124,7 +124,7 @@ final class RdbDecoder {
         for (int left = dump.count(); left > 0; left--) {
             Bytes name = dump.string();
             StreamId lastDelivered = id(dump);
-            long read = isNewer ? dump.length() : StreamProgress.countUpTo(stream, lastDelivered);
+            long read = isNewer ? dump.length() : ConsumerGroupLagCalculator.countUpTo(stream, lastDelivered);
             stream = stream.with(name, group(dump, ConsumerGroup.from(lastDelivered, read), type == 21));
         }
         return stream;

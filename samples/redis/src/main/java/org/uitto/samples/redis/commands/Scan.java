@@ -30,7 +30,7 @@ public final class Scan {
      *
      * @param cursorAt the index of the cursor argument
      */
-    Scan(Call call, int cursorAt) {
+    Scan(CommandInvocation call, int cursorAt) {
         cursor = cursor(call.arg(cursorAt));
         for (int i = cursorAt + 1; i < call.count(); i += 2) {
             if (i + 1 == call.count()) {

@@ -88,7 +88,7 @@ final class SetCommands {
         });
     }
 
-    private static RedisSet members(Call call, Bytes key) {
+    private static RedisSet members(CommandInvocation call, Bytes key) {
         RedisSet members = call.get(key, RedisSet.class);
         return members == null ? RedisSet.NONE : members;
     }
@@ -117,14 +117,14 @@ final class SetCommands {
         return after;
     }
 
-    private static Reply change(Call call, RedisSet before, RedisSet after) {
+    private static Reply change(CommandInvocation call, RedisSet before, RedisSet after) {
         if (after != before) {
             putOrRemove(call, call.arg(1), after);
         }
         return Reply.of(Math.abs(after.size() - before.size()));
     }
 
-    private static void putOrRemove(Call call, Bytes key, RedisSet members) {
+    private static void putOrRemove(CommandInvocation call, Bytes key, RedisSet members) {
         if (members.size() == 0) {
             call.remove(key);
         } else {
@@ -133,7 +133,7 @@ final class SetCommands {
     }
 
     /** Stores the set, replacing a value of any type. */
-    private static void store(Call call, Bytes key, RedisSet members) {
+    private static void store(CommandInvocation call, Bytes key, RedisSet members) {
         if (members.size() == 0) {
             call.remove(key);
         } else {
@@ -141,7 +141,7 @@ final class SetCommands {
         }
     }
 
-    private static Reply move(Call call) {
+    private static Reply move(CommandInvocation call) {
         RedisSet from = members(call, call.arg(1));
         if (from.size() == 0) {
             return Reply.ZERO;
@@ -157,7 +157,7 @@ final class SetCommands {
         return Reply.ONE;
     }
 
-    private static Reply pop(Call call) {
+    private static Reply pop(CommandInvocation call) {
         if (call.count() > 3) {
             throw RedisError.syntax();
         }
@@ -173,7 +173,7 @@ final class SetCommands {
         return popped.isEmpty() ? Reply.NULL : Reply.of(popped.get(0));
     }
 
-    private static RedisSet join(Call call, SetOperation operation, List<Bytes> keys) {
+    private static RedisSet join(CommandInvocation call, SetOperation operation, List<Bytes> keys) {
         List<RedisSet> sets = new ArrayList<>();
         for (Bytes key : keys) {
             sets.add(members(call, key));
@@ -205,7 +205,7 @@ final class SetCommands {
                 .toList();
     }
 
-    private static Reply countCommon(Call call) {
+    private static Reply countCommon(CommandInvocation call) {
         if (Numbers.isInteger(call.arg(1)) && call.integer(1) > call.count() - 2) {
             throw new RedisError("ERR Number of keys can't be greater than number of args");
         }

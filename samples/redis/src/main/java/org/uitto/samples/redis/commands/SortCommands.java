@@ -24,7 +24,7 @@ import org.uitto.samples.redis.types.Value;
 public final class SortCommands {
     private static final Bytes ITSELF = Bytes.of("#");
 
-    private final Call call;
+    private final CommandInvocation call;
     private final List<Bytes> getPatterns = new ArrayList<>();
     private @Nullable Bytes by;
     private @Nullable Bytes target;
@@ -59,7 +59,7 @@ public final class SortCommands {
         }
     }
 
-    private SortCommands(Call call, boolean canStore) {
+    private SortCommands(CommandInvocation call, boolean canStore) {
         this.call = call;
         for (int i = 2; i < call.count(); i++) {
             boolean isMore = i + 1 < call.count();

@@ -62,7 +62,7 @@ final class SortedSetCommands {
         SortedSetOperations.addTo(all);
     }
 
-    static RedisSortedSet scores(Call call, Bytes key) {
+    static RedisSortedSet scores(CommandInvocation call, Bytes key) {
         RedisSortedSet scores = call.get(key, RedisSortedSet.class);
         return scores == null ? RedisSortedSet.NONE : scores;
     }
@@ -73,7 +73,7 @@ final class SortedSetCommands {
     }
 
     /** Removes the members and returns how many existed. */
-    static int remove(Call call, Bytes key, RedisSortedSet before, List<Bytes> members) {
+    static int remove(CommandInvocation call, Bytes key, RedisSortedSet before, List<Bytes> members) {
         RedisSortedSet after = before;
         for (Bytes member : members) {
             after = after.minus(member);
@@ -113,7 +113,7 @@ final class SortedSetCommands {
         }
     }
 
-    private static Reply add(Call call) {
+    private static Reply add(CommandInvocation call) {
         Options options = new Options();
         int i = 2;
         for (; i < call.count(); i++) {
@@ -148,7 +148,7 @@ final class SortedSetCommands {
     }
 
     /** @param start the index of the first score argument */
-    private static Reply add(Call call, int start, Options options, boolean isIncrement) {
+    private static Reply add(CommandInvocation call, int start, Options options, boolean isIncrement) {
         List<Double> given = new ArrayList<>();
         for (int i = start; i < call.count(); i += 2) {
             given.add(call.real(i));

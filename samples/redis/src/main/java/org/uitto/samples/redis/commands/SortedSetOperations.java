@@ -25,7 +25,7 @@ final class SortedSetOperations {
         DIFF
     }
 
-    private final Call call;
+    private final CommandInvocation call;
     private final SetOperation operation;
     private final List<OrderStatisticTree<Bytes, Double>> inputs = new ArrayList<>();
     private final List<Double> weights = new ArrayList<>();
@@ -60,7 +60,7 @@ final class SortedSetOperations {
     }
 
     /** Stores the result under the first key, replacing a value of any type. */
-    static Reply store(Call call, RedisSortedSet scores) {
+    static Reply store(CommandInvocation call, RedisSortedSet scores) {
         if (scores.size() == 0) {
             call.remove(call.arg(1));
         } else {
@@ -70,7 +70,7 @@ final class SortedSetOperations {
     }
 
     /** @param at the index of the {@code numkeys} argument */
-    private SortedSetOperations(Call call, int at, SetOperation operation, boolean isCounting) {
+    private SortedSetOperations(CommandInvocation call, int at, SetOperation operation, boolean isCounting) {
         this.call = call;
         this.operation = operation;
         long count = call.integer(at);
@@ -113,7 +113,7 @@ final class SortedSetOperations {
         }
     }
 
-    private DoubleBinaryOperator aggregate(Call from, int at) {
+    private DoubleBinaryOperator aggregate(CommandInvocation from, int at) {
         if (from.is(at, "SUM")) {
             return aggregate;
         } else if (from.is(at, "MIN")) {

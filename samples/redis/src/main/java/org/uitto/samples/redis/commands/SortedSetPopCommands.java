@@ -39,7 +39,7 @@ final class SortedSetPopCommands {
         });
     }
 
-    private static Reply pop(Call call, boolean isMax) {
+    private static Reply pop(CommandInvocation call, boolean isMax) {
         if (call.count() > 3) {
             throw RedisError.syntax();
         } else if (call.count() == 2) {
@@ -60,7 +60,7 @@ final class SortedSetPopCommands {
         return Numbers.integer(text);
     }
 
-    private static List<Scored> pop(Call call, Bytes key, boolean isMax, long max) {
+    private static List<Scored> pop(CommandInvocation call, Bytes key, boolean isMax, long max) {
         RedisSortedSet found = call.await(key, RedisSortedSet.class);
         RedisSortedSet scores = found == null ? RedisSortedSet.NONE : found;
         List<Scored> popped = new RankRange(0, scores.size()).of(scores, isMax, 0, max);
@@ -74,7 +74,7 @@ final class SortedSetPopCommands {
     /** The end and count arguments of {@code ZMPOP}, {@code LMPOP} and their blocking forms. */
     record PopOptions(boolean isFromEnd, long max) {
         /** @param at the index of the argument that names the end */
-        static PopOptions of(Call call, int at, String beginning, String end) {
+        static PopOptions of(CommandInvocation call, int at, String beginning, String end) {
             boolean hasCount = call.count() == at + 3 && call.is(at + 1, "COUNT");
             if ((!call.is(at, beginning) && !call.is(at, end)) || (call.count() != at + 1 && !hasCount)) {
                 throw RedisError.syntax();
@@ -85,7 +85,7 @@ final class SortedSetPopCommands {
         }
     }
 
-    private static Reply popFirst(Call call, int at) {
+    private static Reply popFirst(CommandInvocation call, int at) {
         List<Bytes> keys = call.countedKeys(at);
         PopOptions portion = PopOptions.of(call, at + keys.size() + 1, "MIN", "MAX");
         for (Bytes key : keys) {

@@ -10,7 +10,7 @@ import org.uitto.samples.redis.types.RedisSortedSet.Scored;
 
 /** {@code ZRANGE} and its older forms, which read, count, store or remove a range of a sorted set. */
 final class SortedSetRangeCommands {
-    private final Call call;
+    private final CommandInvocation call;
     private final int at;
     private By by;
     private boolean isBackwards;
@@ -63,7 +63,7 @@ final class SortedSetRangeCommands {
     }
 
     /** @param at the index of the source key; the bounds follow it */
-    private SortedSetRangeCommands(Call call, int at, By by, boolean isBackwards, boolean isOpen) {
+    private SortedSetRangeCommands(CommandInvocation call, int at, By by, boolean isBackwards, boolean isOpen) {
         this.call = call;
         this.at = at;
         this.by = by;

@@ -33,7 +33,7 @@ final class StreamCommands {
         StreamInfo.addTo(all);
     }
 
-    private static Reply add(Call call) {
+    private static Reply add(CommandInvocation call) {
         StreamTrim.Options options = StreamTrim.parse(call, true);
         Bytes text = options.next() < call.count() ? call.arg(options.next()) : ANY;
         StreamId given = text.equals(ANY) ? StreamId.MAX : StreamId.exactly(timeOf(text));
@@ -81,7 +81,7 @@ final class StreamCommands {
         return isAutoSequence && given.millis() == last.millis() && last.sequence() != -1 ? last.next() : given;
     }
 
-    private static Reply range(Call call, Bytes from, Bytes to, boolean isBackwards) {
+    private static Reply range(CommandInvocation call, Bytes from, Bytes to, boolean isBackwards) {
         StreamId start = StreamId.start(from);
         StreamId end = StreamId.end(to);
         long max = Long.MAX_VALUE;
@@ -104,7 +104,7 @@ final class StreamCommands {
         return Reply.array(entries.stream().map(Entry::reply).toList());
     }
 
-    private static Reply trim(Call call) {
+    private static Reply trim(CommandInvocation call) {
         StreamTrim trim = StreamTrim.parse(call, false).trim();
         Stream before = call.get(call.arg(1), Stream.class);
         if (before == null) {
@@ -117,7 +117,7 @@ final class StreamCommands {
         return Reply.of(before.length() - after.length());
     }
 
-    private static Reply delete(Call call) {
+    private static Reply delete(CommandInvocation call) {
         Stream before = call.get(call.arg(1), Stream.class);
         if (before == null) {
             return Reply.ZERO;
@@ -132,7 +132,7 @@ final class StreamCommands {
         return Reply.of(before.length() - after.length());
     }
 
-    private static Reply setLast(Call call) {
+    private static Reply setLast(CommandInvocation call) {
         StreamId id = StreamId.exactly(call.arg(2));
         StreamId lastDeleted = StreamId.MIN;
         long added = -1;

@@ -9,11 +9,11 @@ import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.ConsumerGroup;
 import org.uitto.samples.redis.types.ConsumerGroup.Consumer;
 import org.uitto.samples.redis.types.ConsumerGroup.Delivery;
+import org.uitto.samples.redis.types.ConsumerGroupLagCalculator;
 import org.uitto.samples.redis.types.OrderStatisticTree;
 import org.uitto.samples.redis.types.Stream;
 import org.uitto.samples.redis.types.StreamId;
 import org.uitto.samples.redis.types.StreamNode.Entry;
-import org.uitto.samples.redis.types.StreamProgress;
 
 /** {@code XINFO}: information about a stream, its groups and their consumers. */
 final class StreamInfo {
@@ -47,7 +47,7 @@ final class StreamInfo {
         }
     }
 
-    private static Stream existing(Call call) {
+    private static Stream existing(CommandInvocation call) {
         Stream stream = call.get(call.arg(2), Stream.class);
         if (stream == null) {
             throw new RedisError("ERR no such key");
@@ -55,7 +55,7 @@ final class StreamInfo {
         return stream;
     }
 
-    private static Reply consumers(Call call) {
+    private static Reply consumers(CommandInvocation call) {
         ConsumerGroup group = existing(call).groups().get(call.arg(3));
         if (group == null) {
             throw ConsumerGroupCommands.noGroup(call);
@@ -71,7 +71,7 @@ final class StreamInfo {
         return Reply.array(rows);
     }
 
-    private static Reply groups(Call call) {
+    private static Reply groups(CommandInvocation call) {
         Stream stream = existing(call);
         List<Reply> rows = new ArrayList<>();
         for (Map.Entry<Bytes, ConsumerGroup> each : stream.groups()) {
@@ -90,10 +90,10 @@ final class StreamInfo {
                 .with(
                         "entries-read",
                         group.entriesRead() == ConsumerGroup.UNKNOWN ? Reply.NULL : Reply.of(group.entriesRead()))
-                .with("lag", StreamProgress.lag(stream, group));
+                .with("lag", ConsumerGroupLagCalculator.lag(stream, group));
     }
 
-    private static Reply stream(Call call) {
+    private static Reply stream(CommandInvocation call) {
         boolean isFull = call.is(3, "FULL");
         boolean hasCount = call.count() == 6 && call.is(4, "COUNT");
         Stream stream = existing(call);

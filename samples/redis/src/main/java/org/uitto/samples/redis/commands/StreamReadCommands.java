@@ -9,18 +9,18 @@ import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.ConsumerGroup;
 import org.uitto.samples.redis.types.ConsumerGroup.Delivery;
+import org.uitto.samples.redis.types.ConsumerGroupLagCalculator;
 import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.Stream;
 import org.uitto.samples.redis.types.StreamId;
 import org.uitto.samples.redis.types.StreamNode.Entry;
-import org.uitto.samples.redis.types.StreamProgress;
 
 /** {@code XREAD} and {@code XREADGROUP}: read new entries from streams, or a consumer's pending entries. */
 final class StreamReadCommands {
     private static final Bytes NEW = Bytes.of(">");
     private static final long MAX_COUNT_AFTER_BLOCKING = 1000;
 
-    private final Call call;
+    private final CommandInvocation call;
     private final boolean isForGroup;
     private @Nullable Bytes group;
     private @Nullable Bytes consumer;
@@ -49,7 +49,7 @@ final class StreamReadCommands {
                 call -> new StreamReadCommands(call, true).run());
     }
 
-    private StreamReadCommands(Call call, boolean isForGroup) {
+    private StreamReadCommands(CommandInvocation call, boolean isForGroup) {
         this.call = call;
         this.isForGroup = isForGroup;
         if (call.hasWaited()) {
@@ -195,7 +195,7 @@ final class StreamReadCommands {
     private ConsumerGroup deliverNew(Stream stream, ConsumerGroup before, Bytes to, List<Reply> delivered) {
         ConsumerGroup after = before;
         for (Entry entry : stream.between(before.last().next(), StreamId.MAX, max)) {
-            after = StreamProgress.after(stream, after, entry.id());
+            after = ConsumerGroupLagCalculator.after(stream, after, entry.id());
             if (!isNoAck) {
                 after = after.delivered(entry.id(), new Delivery(to, call.nowMillis(), 1));
             }

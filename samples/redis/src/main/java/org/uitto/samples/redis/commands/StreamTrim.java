@@ -30,7 +30,7 @@ record StreamTrim(long maxLength, StreamId minId, boolean isApproximate, long li
     record Options(StreamTrim trim, boolean onlyExisting, int next) {}
 
     /** @param isAdding whether the command is {@code XADD}, which has an id and one more option */
-    static Options parse(Call call, boolean isAdding) {
+    static Options parse(CommandInvocation call, boolean isAdding) {
         StreamTrim trim = NONE;
         long limit = -1;
         boolean onlyExisting = false;
@@ -62,7 +62,7 @@ record StreamTrim(long maxLength, StreamId minId, boolean isApproximate, long li
                 trim.with(limit, isAdding, call.setting(ReplicatedConfig.STREAM_NODE_MAX_ENTRIES)), onlyExisting, i);
     }
 
-    private static long notNegative(Call call, int index, String name) {
+    private static long notNegative(CommandInvocation call, int index, String name) {
         long value = call.integer(index);
         if (value < 0) {
             throw new RedisError("ERR The " + name + " argument must be >= 0.");

@@ -94,7 +94,7 @@ final class StringCommands {
         }
     }
 
-    private static Reply set(Call call) {
+    private static Reply set(CommandInvocation call) {
         Bytes key = call.arg(1);
         boolean onlyNew = false;
         boolean onlyOld = false;
@@ -128,12 +128,12 @@ final class StringCommands {
         return before;
     }
 
-    private static Reply setFor(Call call, boolean isInSeconds) {
+    private static Reply setFor(CommandInvocation call, boolean isInSeconds) {
         call.put(call.arg(1), new RedisString(call.arg(3)), Expiry.of(call, call.integer(2), isInSeconds, false, true));
         return Reply.OK;
     }
 
-    private static Reply getAndExpire(Call call) {
+    private static Reply getAndExpire(CommandInvocation call) {
         RedisString text = call.get(call.arg(1), RedisString.class);
         long expiresAt = 0;
         if (call.count() == 3 && call.is(2, "PERSIST")) {
@@ -150,7 +150,7 @@ final class StringCommands {
         return content(text);
     }
 
-    private static Reply getAll(Call call) {
+    private static Reply getAll(CommandInvocation call) {
         List<Reply> all = new ArrayList<>();
         for (Bytes key : call.args().subList(1, call.count())) {
             Keyspace.Entry entry = call.entry(key);
@@ -159,7 +159,7 @@ final class StringCommands {
         return Reply.array(all);
     }
 
-    private static boolean setAll(Call call, boolean onlyNew) {
+    private static boolean setAll(CommandInvocation call, boolean onlyNew) {
         if (call.count() % 2 == 0) {
             throw new RedisError("ERR wrong number of arguments for '" + (onlyNew ? "msetnx" : "mset") + "' command");
         }
@@ -174,7 +174,7 @@ final class StringCommands {
         return true;
     }
 
-    private static Reply add(Call call, long increment) {
+    private static Reply add(CommandInvocation call, long increment) {
         RedisString before = call.get(call.arg(1), RedisString.class);
         long value = before == null ? 0 : Numbers.integer(before.content());
         long sum = value + increment;
@@ -185,7 +185,7 @@ final class StringCommands {
         return Reply.of(sum);
     }
 
-    private static Reply range(Call call) {
+    private static Reply range(CommandInvocation call) {
         StringValue content = RedisString.partsOf(call.get(call.arg(1), RedisString.class));
         long start = call.integer(2);
         long end = call.integer(3);
@@ -197,7 +197,7 @@ final class StringCommands {
         return Reply.of(first > last ? Bytes.EMPTY : content.slice((int) first, (int) last + 1));
     }
 
-    private static Reply setRange(Call call) {
+    private static Reply setRange(CommandInvocation call) {
         long offset = call.integer(2);
         if (offset < 0) {
             throw new RedisError("ERR offset is out of range");

@@ -95,7 +95,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     private static final int MAX_REMEMBERED = 10_000;
 
     private final CommandTable commands = CommandTable.ofKeyspace();
-    private final Waiters<BlockedRequest> waiters = new Waiters<>();
+    private final BlockedRequestQueue<BlockedRequest> waiters = new BlockedRequestQueue<>();
 
     /** The requests whose replies wait for an event to be committed. */
     private final Set<Long> uncommitted = new HashSet<>();

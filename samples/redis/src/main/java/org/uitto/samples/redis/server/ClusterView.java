@@ -27,7 +27,7 @@ final class ClusterView {
     private final String own;
     private final Map<String, Contact> addresses;
     private final Slots slots;
-    private final List<Leadership> groups;
+    private final List<GroupLeaderTracker> groups;
 
     /**
      * @param isCluster whether clients are redirected to the leaders
@@ -39,8 +39,9 @@ final class ClusterView {
         this.own = own;
         this.addresses = new TreeMap<>(addresses);
         this.slots = slots;
-        this.groups =
-                Stream.generate(() -> new Leadership(own)).limit(slots.groups()).toList();
+        this.groups = Stream.generate(() -> new GroupLeaderTracker(own))
+                .limit(slots.groups())
+                .toList();
     }
 
     boolean isCluster() {
@@ -48,22 +49,22 @@ final class ClusterView {
     }
 
     /** Returns the leadership of a group. */
-    Leadership of(int group) {
+    GroupLeaderTracker of(int group) {
         return groups.get(group);
     }
 
     /** Returns whether this node leads any group. */
     boolean isMaster() {
-        return groups.stream().anyMatch(Leadership::isOwn);
+        return groups.stream().anyMatch(GroupLeaderTracker::isOwn);
     }
 
     boolean areLeadersKnown() {
-        return groups.stream().allMatch(Leadership::isKnown);
+        return groups.stream().allMatch(GroupLeaderTracker::isKnown);
     }
 
     /** Returns a {@code MOVED} redirection if another node is known to lead {@code slot}. */
     Optional<Reply> moved(int slot) {
-        Leadership leadership = of(slots.groupOf(slot));
+        GroupLeaderTracker leadership = of(slots.groupOf(slot));
         Contact address =
                 isCluster && slot != Slots.NONE && leadership.isRemote() ? addresses.get(leadership.latest()) : null;
         return address == null ? Optional.empty() : Optional.of(new Reply.Error("MOVED " + slot + " " + address));
@@ -82,7 +83,7 @@ final class ClusterView {
     }
 
     private List<String> masters() {
-        return groups.stream().map(Leadership::latest).distinct().toList();
+        return groups.stream().map(GroupLeaderTracker::latest).distinct().toList();
     }
 
     private String masterOf(String node) {
@@ -191,7 +192,9 @@ final class ClusterView {
                         "cluster_known_nodes:" + addresses.size(),
                         "cluster_size:" + masters().size(),
                         "cluster_current_epoch:"
-                                + groups.stream().mapToLong(Leadership::term).sum(),
+                                + groups.stream()
+                                        .mapToLong(GroupLeaderTracker::term)
+                                        .sum(),
                         "cluster_my_epoch:" + epochOf(masterOf(own)))
                 + "\r\n";
     }

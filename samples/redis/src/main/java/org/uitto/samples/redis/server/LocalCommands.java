@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.uitto.samples.redis.commands.Call;
 import org.uitto.samples.redis.commands.Command;
+import org.uitto.samples.redis.commands.CommandInvocation;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Reply;
@@ -38,7 +38,7 @@ final class LocalCommands {
         bodies.put(name, body);
     }
 
-    private static Reply failOnKeyspace(Call call) {
+    private static Reply failOnKeyspace(CommandInvocation call) {
         throw new IllegalStateException(call.arg(0) + " does not run on keys");
     }
 

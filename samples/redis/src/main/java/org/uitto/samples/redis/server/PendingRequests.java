@@ -334,7 +334,7 @@ final class PendingRequests {
     /** Retries or redirects the displaced requests whose leader is now known. */
     void redirectDisplaced() {
         for (PendingRequest pending : List.copyOf(displaced)) {
-            Leadership leadership = server.cluster().of(pending.group);
+            GroupLeaderTracker leadership = server.cluster().of(pending.group);
             Request request = pending.request;
             if (!leadership.isKnown() || !displaced.remove(pending) || pending.client.isClosed || request == null) {
                 continue;

@@ -38,7 +38,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     private final RedisSettings settings;
     private final InetSocketAddress address;
     private final ClusterView cluster;
-    private final Store store;
+    private final KeyspaceReplicaRefs store;
     private final Router router;
     private final ConnectionAcceptor connections;
     private final ServerClock clock = new ServerClock();
@@ -53,7 +53,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         this.settings = settings;
         this.address = address;
         this.cluster = settings.view(system.settings().config(), node, address);
-        this.store = new Store(system, this, settings, node);
+        this.store = new KeyspaceReplicaRefs(system, this, settings, node);
         this.connections = new ConnectionAcceptor(settings.tls());
         LocalCommands local = new LocalCommands(commands);
         this.router = new Router(this, local);
@@ -65,7 +65,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
 
     /**
      * Starts this node's replicas, and completes when the server is listening. Requests wait until the store is
-     * {@linkplain Store#open open}.
+     * {@linkplain KeyspaceReplicaRefs#open open}.
      */
     CompletableFuture<?> start() {
         store.start(clock);
@@ -237,7 +237,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         return statistics;
     }
 
-    Store store() {
+    KeyspaceReplicaRefs store() {
         return store;
     }
 }

@@ -25,7 +25,7 @@ final class Router {
     private final ChannelCommands channels;
     private final PendingRequests requests;
     private final CallCounts calls;
-    private final Store store;
+    private final KeyspaceReplicaRefs store;
     private final ScatterGather scatterGather;
 
     Router(RedisServer server, LocalCommands local) {

@@ -15,7 +15,7 @@ import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
-import org.uitto.samples.redis.replica.Waiters;
+import org.uitto.samples.redis.replica.BlockedRequestQueue;
 import org.uitto.samples.redis.server.ScatterGather;
 import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.Value;
@@ -54,7 +54,7 @@ public final class CommandRunner {
     }
 
     private final CommandTable commands = CommandTable.ofKeyspace();
-    private final Waiters<Client> waiters = new Waiters<>();
+    private final BlockedRequestQueue<Client> waiters = new BlockedRequestQueue<>();
     private Keyspace state = Keyspace.EMPTY;
     private Keyspace follower = Keyspace.EMPTY;
     private long timeMillis = 1_700_000_000_000L;

@@ -1,0 +1,97 @@
+package org.uitto.kryo.internal;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.Spliterator;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A uniform view of a container: a collection, a map, an array of objects, or a wrapper such as {@code Optional}.
+ *
+ * @param items the elements, or for a map its {@link Map.Entry entries}
+ * @param isMap whether the items are the entries of a map
+ * @param isOrdered whether the order of the items is part of the value
+ * @param isHashed whether elements or keys are found by {@code hashCode} and {@code equals}
+ * @param comparator the comparator of a sorted container; null if it has none or uses the natural order
+ */
+public record CollectionContents(
+        Iterable<?> items,
+        boolean isMap,
+        boolean isOrdered,
+        boolean isHashed,
+        @Nullable Object comparator) {
+    /** Returns the view of {@code value}, or null if it is not a container. */
+    public static @Nullable CollectionContents of(Object value) {
+        ThirdPartyCollectionType library = ThirdPartyCollectionType.of(value.getClass());
+        if (library != null) {
+            return library.contents(value);
+        } else if (value instanceof List<?> list) {
+            return sequence(list);
+        } else if (value instanceof Map<?, ?> map) {
+            return new CollectionContents(
+                    map.entrySet(), true, isOrdered(map.entrySet()), !(map instanceof SortedMap), comparatorOf(map));
+        } else if (value instanceof Collection<?> collection) {
+            boolean isHashed = collection instanceof Set && !(collection instanceof SortedSet);
+            return new CollectionContents(collection, false, isOrdered(collection), isHashed, comparatorOf(collection));
+        } else if (value instanceof Object[] array) {
+            return sequence(Arrays.asList(array));
+        } else if (value instanceof Optional<?> optional) {
+            return sequence(optional.isPresent() ? List.of(optional.get()) : List.of());
+        } else if (value instanceof AtomicReference<?> reference) {
+            return sequence(Collections.singletonList(reference.get()));
+        } else if (value instanceof Map.Entry<?, ?> entry && ClassFields.isJdk(value.getClass())) {
+            return sequence(Arrays.asList(entry.getKey(), entry.getValue()));
+        } else if (value instanceof StatusReply<?> reply) {
+            return sequence(reply.isSuccess() ? Collections.singletonList(reply.getValue()) : List.of());
+        }
+        return null;
+    }
+
+    /** Returns the comparator of a sorted collection or map of the JDK; null for any other, and for the natural order. */
+    public static @Nullable Comparator<?> comparatorOf(Object container) {
+        Comparator<?> comparator = null;
+        if (container instanceof SortedMap<?, ?> map) {
+            comparator = map.comparator();
+        } else if (container instanceof SortedSet<?> set) {
+            comparator = set.comparator();
+        } else if (container instanceof PriorityQueue<?> queue) {
+            comparator = queue.comparator();
+        } else if (container instanceof PriorityBlockingQueue<?> queue) {
+            comparator = queue.comparator();
+        }
+        return Comparator.naturalOrder().equals(comparator) ? null : comparator;
+    }
+
+    /** Returns the key of an item of a map, and any other item itself. */
+    public @Nullable Object keyOf(Object item) {
+        return isMap ? ((Map.Entry<?, ?>) item).getKey() : item;
+    }
+
+    /** Copies the items to a list. */
+    public List<Object> toList() {
+        List<Object> list = new ArrayList<>();
+        items.forEach(list::add);
+        return list;
+    }
+
+    private static CollectionContents sequence(Iterable<?> items) {
+        return new CollectionContents(items, false, true, false, null);
+    }
+
+    private static boolean isOrdered(Collection<?> collection) {
+        return collection.spliterator().hasCharacteristics(Spliterator.ORDERED);
+    }
+}

@@ -1,0 +1,301 @@
+package org.uitto.kryo.internal;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the parts of a value whose class has not yet been checked at its site. A site is a field, the elements, keys or values of
+ * the collections in a field, or the outermost position. Once a class is checked, a scan allocates little, and skips whatever the
+ * declarations prove to hold nothing new. Not thread-safe.
+ */
+public final class RoundTripCandidateFinder {
+    /** The number of objects of a class that are checked at each site. Empty collections and default values do not count. */
+    private static final int CHECKS_PER_CLASS = 4;
+
+    /** Collections that are nested deeper than this in one field share their sites. */
+    private static final int MAX_NESTING = 3;
+
+    /** A scan does not see the last levels of a value, which are known to be flat. */
+    private static final int DEPTH_MARGIN = 8;
+
+    /** The scan is recursive, whatever the depth limit of the serializer. */
+    private static final int MAX_DEPTH = 512;
+
+    private static final Set<Class<?>> SCALARS =
+            Set.of(String.class, Integer.class, Long.class, Boolean.class, Double.class, BigDecimal.class, UUID.class);
+
+    private final Predicate<Class<?>> isOpaque;
+    private final int maxDepth;
+    private final Site root = new Site(Object.class, 0);
+    private final Map<Class<?>, FieldSite[]> fieldSites = new HashMap<>();
+    private final List<Entry> pending = new ArrayList<>();
+    private int allowance;
+    private boolean isTooDeep;
+
+    /**
+     * Creates a tracker that has checked nothing.
+     *
+     * @param isOpaque whether a class has a hand-written serializer, so that its fields are not what is serialized
+     * @param maxDepth the depth limit of the serializer
+     */
+    public RoundTripCandidateFinder(Predicate<Class<?>> isOpaque, int maxDepth) {
+        this.isOpaque = isOpaque;
+        this.maxDepth = Math.min(maxDepth, MAX_DEPTH) - DEPTH_MARGIN;
+    }
+
+    private record FieldSite(Field field, Site site, boolean isSkipped) {}
+
+    private static final class Site {
+        final Type declared;
+        final int nesting;
+        final Map<Class<?>, Entry> entries = new HashMap<>(2);
+
+        @Nullable
+        Entry latest;
+
+        Site(Type declared, int nesting) {
+            this.declared = declared;
+            this.nesting = nesting;
+        }
+    }
+
+    /** A class at a site. */
+    private static final class Entry {
+        final Class<?> type;
+        final FieldSite[] fields;
+
+        /** For a container the sites of its comparator, its elements or keys, and its values; otherwise empty. */
+        final Site[] parts;
+
+        /** Whether its objects hold nothing that could be new once the class is checked. */
+        final boolean isFlat;
+
+        /** Whether the first item of a container represents all of them. */
+        final boolean hasFlatItems;
+
+        int remainingChecks = CHECKS_PER_CLASS;
+
+        /** The object that the next check covers. */
+        @Nullable
+        Object sample;
+
+        Entry(Class<?> type, FieldSite[] fields, Site[] parts, boolean isFlat, boolean hasFlatItems) {
+            this.type = type;
+            this.fields = fields;
+            this.parts = parts;
+            this.isFlat = isFlat;
+            this.hasFlatItems = hasFlatItems;
+        }
+    }
+
+    /**
+     * Scans a value. If {@link #isDue()} afterwards, the caller checks it and calls {@link #finish}.
+     *
+     * @param maxElements the number of elements of collections after which the remaining ones are skipped
+     * @return the number of elements that were visited
+     */
+    public int scan(Object value, int maxElements) {
+        allowance = maxElements;
+        visit(root, value, value, 0);
+        return maxElements - allowance;
+    }
+
+    /** Returns whether the scanned value needs a check. */
+    public boolean isDue() {
+        return isTooDeep || !pending.isEmpty();
+    }
+
+    /** Returns whether the scanned value is cyclic, or nested about as deep as the serializer allows. */
+    public boolean isTooDeep() {
+        return isTooDeep;
+    }
+
+    /** Returns the parts of the scanned value that need a check, innermost first. */
+    public List<Object> dueParts() {
+        return pending.stream().map(entry -> entry.sample).toList();
+    }
+
+    /** Ends the check of the scanned value. Its classes count as checked once more only if it passed. */
+    public void finish(boolean hasPassed) {
+        for (Entry entry : pending) {
+            entry.sample = null;
+            if (hasPassed && entry.remainingChecks > 0) {
+                entry.remainingChecks--;
+            }
+        }
+        pending.clear();
+        isTooDeep = false;
+    }
+
+    /** @param holder the object to check in place of {@code value} */
+    private void visit(Site site, @Nullable Object value, Object holder, int depth) {
+        if (value == null || isTooDeep) {
+            return;
+        }
+        Entry entry = entryOf(site, value);
+        if (entry.remainingChecks == 0 && entry.isFlat) {
+            return;
+        } else if (depth > maxDepth) {
+            isTooDeep = true;
+            return;
+        }
+        int pendingBefore = pending.size();
+        for (FieldSite field : entry.fields) {
+            visitField(field, value, depth + 1);
+        }
+        boolean isEmpty = entry.parts.length > 0 && !visitContents(entry, value, depth + 1);
+        // A container is checked again with a new class of keys. An empty one is checked only at first.
+        if (isEmpty
+                ? entry.remainingChecks == CHECKS_PER_CLASS
+                : entry.remainingChecks > 0 || (entry.parts.length > 0 && pending.size() > pendingBefore)) {
+            add(entry, holder);
+        }
+    }
+
+    private void visitField(FieldSite field, Object owner, int depth) {
+        Object value = ClassFields.read(field.field(), owner);
+        if (value == null) {
+            return;
+        } else if (!field.isSkipped()) {
+            visit(field.site(), value, value, depth);
+            return;
+        }
+        Entry entry = entryOf(field.site(), value);
+        if (entry.remainingChecks > 0 && !isDefault(value)) {
+            add(entry, owner);
+        }
+    }
+
+    /** Returns whether there are any items. */
+    private boolean visitContents(Entry entry, Object value, int depth) {
+        CollectionContents contents = CollectionContents.of(value);
+        if (contents == null) {
+            return false;
+        }
+        visit(entry.parts[0], contents.comparator(), value, depth);
+        boolean hasItems = false;
+        for (Object item : contents.items()) {
+            if (hasItems && allowance <= 0) {
+                break;
+            }
+            hasItems = true;
+            allowance--;
+            Object key = contents.keyOf(item);
+            visit(entry.parts[1], key, key == null ? value : key, depth);
+            Object mapped = contents.isMap() ? ((Map.Entry<?, ?>) item).getValue() : null;
+            visit(entry.parts[2], mapped, mapped == null ? value : mapped, depth);
+            if (entry.remainingChecks == 0 && entry.hasFlatItems) {
+                break;
+            }
+        }
+        return hasItems;
+    }
+
+    private void add(Entry entry, Object sample) {
+        if (entry.sample == null) {
+            entry.sample = sample;
+            pending.add(entry);
+        }
+    }
+
+    private static boolean isDefault(Object value) {
+        CollectionContents contents = CollectionContents.of(value);
+        return contents != null
+                ? !contents.items().iterator().hasNext()
+                : value.equals(false) || (value instanceof Number number && number.doubleValue() == 0);
+    }
+
+    private Entry entryOf(Site site, Object value) {
+        Entry entry = site.latest;
+        if (entry == null || entry.type != value.getClass()) {
+            entry = site.entries.computeIfAbsent(value.getClass(), type -> newEntry(site, value));
+            site.latest = entry;
+        }
+        return entry;
+    }
+
+    private Entry newEntry(Site site, Object value) {
+        Class<?> type = value.getClass();
+        CollectionContents contents = CollectionContents.of(value);
+        boolean isInternal = ValueDiff.pathOf(value) != null
+                || value instanceof Enum
+                || ThirdPartyCollectionType.of(type) != null
+                || isOpaque.test(type);
+        FieldSite[] fields = isInternal
+                ? new FieldSite[0]
+                : fieldSites.computeIfAbsent(type, unused -> fieldSitesOf(type, contents != null));
+        if (contents == null) {
+            return new Entry(type, fields, new Site[0], fields.length == 0, false);
+        }
+        int argumentCount = contents.isMap() ? 2 : 1;
+        Type[] arguments = site.declared instanceof ParameterizedType generic
+                        && generic.getActualTypeArguments().length == argumentCount
+                ? generic.getActualTypeArguments()
+                : new Type[] {Object.class, Object.class};
+        Site[] parts = {
+            partOf(site, Object.class), partOf(site, arguments[0]), partOf(site, arguments[argumentCount - 1])
+        };
+        boolean isSorted = contents.comparator() != null
+                || value instanceof SortedMap
+                || value instanceof SortedSet
+                || value instanceof Queue;
+        boolean hasFlatItems = Arrays.stream(arguments).allMatch(RoundTripCandidateFinder::isFlat);
+        return new Entry(type, fields, parts, hasFlatItems && !isSorted && fields.length == 0, hasFlatItems);
+    }
+
+    private static Site partOf(Site site, Type declared) {
+        return site.nesting == MAX_NESTING
+                ? site
+                : new Site(site.nesting + 1 == MAX_NESTING ? Object.class : declared, site.nesting + 1);
+    }
+
+    private static FieldSite[] fieldSitesOf(Class<?> type, boolean isContainer) {
+        List<FieldSite> sites = new ArrayList<>();
+        for (Field field : ClassFields.of(type)) {
+            boolean isSkipped = isContainer || !ClassFields.isSerialized(field);
+            if (isSkipped || !isScalar(field.getType())) {
+                sites.add(new FieldSite(field, new Site(field.getGenericType(), 0), isSkipped));
+            }
+        }
+        return sites.toArray(FieldSite[]::new);
+    }
+
+    /** Returns whether the type is primitive, or a number, text or boolean that always survives serialization. */
+    static boolean isScalar(Class<?> type) {
+        return type.isPrimitive() || SCALARS.contains(type);
+    }
+
+    /** Returns whether all values of the type have one class, and the same is true of their fields. */
+    private static boolean isFlat(Type declared) {
+        return declared instanceof Class<?> type
+                && (isSingleClass(type)
+                        || (Modifier.isFinal(type.getModifiers())
+                                && !ClassFields.isJdk(type)
+                                && !type.isArray()
+                                && ClassFields.jdkBase(type).getPackageName().equals("java.lang")
+                                && ClassFields.of(type).stream()
+                                        .allMatch(field ->
+                                                ClassFields.isSerialized(field) && isSingleClass(field.getType()))));
+    }
+
+    private static boolean isSingleClass(Class<?> type) {
+        return isScalar(type)
+                || type.isEnum()
+                || (type.getPackageName().equals("java.time") && Modifier.isFinal(type.getModifiers()));
+    }
+}

@@ -1,0 +1,285 @@
+package org.uitto.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.backup.KeeperMessage.Entries;
+import org.uitto.backup.KeeperMessage.Extent;
+import org.uitto.backup.KeeperMessage.GetEntries;
+import org.uitto.backup.KeeperMessage.GetExtent;
+import org.uitto.backup.KeeperMessage.GetPiece;
+import org.uitto.backup.KeeperMessage.Piece;
+import org.uitto.backup.internal.BackupLayout;
+import org.uitto.history.EventPage;
+import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.GroupId;
+import org.uitto.log.LogPosition;
+import org.uitto.log.NodeId;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.tls.internal.operator.OperatorRefusedException;
+
+/**
+ * Copies one replica's current snapshot and the committed entries after it from its disk. A backup therefore needs no
+ * new snapshot, and no node holds a second copy of a large state in memory. Blocks its thread.
+ */
+final class SnapshotAndLogCopier {
+    static final int MAX_ATTEMPTS = 5;
+    private static final int MAX_REQUEST_ATTEMPTS = 2;
+
+    /**
+     * The interval at which the snapshot is read to keep it from being overwritten. Shorter than the time for which
+     * {@link org.uitto.log.store.SnapshotStorage} retains it.
+     */
+    private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** The copy is throttled only for this long, because the node's log grows while its snapshot is being read. */
+    private static final long THROTTLE_DURATION_NANOS = Duration.ofSeconds(60).toNanos();
+
+    /** A replica to copy from, with the range of its committed data. */
+    record Source(String contact, Extent extent, Optional<SnapshotInfo> snapshot) {
+        Configuration configuration() {
+            return Configuration.ofBytes(extent.configuration());
+        }
+    }
+
+    private final BackupCluster cluster;
+    private final GroupId group;
+    private final Duration timeout;
+    private final Set<String> unresponsive;
+    private long lastKeepAliveNanos;
+
+    /** The intact replicas that replied when the source was chosen. */
+    private List<Source> intact = List.of();
+
+    private volatile Optional<String> refusal = Optional.empty();
+
+    /**
+     * Creates a copy of one group.
+     *
+     * @param unresponsive the addresses that recently did not reply; with many groups, waiting for them each time would
+     *     take hours
+     */
+    SnapshotAndLogCopier(BackupCluster cluster, GroupId group, Duration timeout, Set<String> unresponsive) {
+        this.unresponsive = Set.copyOf(unresponsive);
+        this.cluster = cluster;
+        this.group = group;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Returns a replica that has everything acknowledged before this call. Prefers a follower, which is less busy than
+     * the leader.
+     */
+    Source source() throws IOException {
+        long committed;
+        try {
+            committed = cluster.committedIndex(group).toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw new UnusableBackupException(
+                    "Group " + group + " has no leader, so its commit index is unknown: " + String.valueOf(e.getCause())
+                            + ". If a majority of its nodes is lost, see \"recover\".",
+                    e);
+        }
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            List<Source> replies = replies();
+            List<Source> current = BackupSourceSelector.among(group, replies);
+            Optional<Source> best = current.stream()
+                    .filter(reply -> reply.extent().sound() && reply.extent().commitIndex() >= committed)
+                    .max(Comparator.comparing((Source reply) -> !reply.extent().leads())
+                            .thenComparing(reply -> reply.extent().commitIndex()));
+            if (best.isPresent()) {
+                intact =
+                        current.stream().filter(reply -> reply.extent().sound()).toList();
+                return best.get();
+            } else if (refusal.isPresent()) {
+                throw new UnusableBackupException(refusal.get() + ".");
+            } else if (System.nanoTime() > deadlineNanos) {
+                throw new UnusableBackupException(
+                        replies.isEmpty()
+                                ? "No node of " + group + " at " + addresses()
+                                        + " replies to backup requests. Nodes of version 0.1 do not support backups: update one."
+                                : "No replica of " + group + " has all committed entries up to index " + committed
+                                        + ". See \"status " + group + "\".");
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+    }
+
+    private List<String> addresses() {
+        List<String> all = cluster.contactsOf(group).stream()
+                .map(contact -> contact.replaceFirst("~.*", "")) // The suffix identifies an incarnation.
+                .distinct()
+                .toList();
+        return unresponsive.containsAll(all)
+                ? all
+                : all.stream()
+                        .filter(contact -> !unresponsive.contains(contact))
+                        .toList();
+    }
+
+    private List<Source> replies() {
+        List<CompletableFuture<Optional<Source>>> asked = new ArrayList<>();
+        for (String contact : addresses()) {
+            asked.add(cluster.<Extent>ask(contact, reply -> new GetExtent(group, reply), timeout)
+                    .thenApply(extent -> new Source(
+                            contact,
+                            extent,
+                            Optional.of(extent.snapshot())
+                                    .filter(bytes -> bytes.length > 0)
+                                    .map(BackupLayout::toSnapshot)))
+                    .handle((source, failure) -> {
+                        OperatorRefusedException.reasonIn(failure).ifPresent(reason -> refusal = Optional.of(reason));
+                        return Optional.ofNullable(source);
+                    })
+                    .toCompletableFuture());
+        }
+        return asked.stream().flatMap(reply -> reply.join().stream()).toList();
+    }
+
+    private <T> T request(Source source, Function<ActorRef<T>, KeeperMessage> message) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return cluster.<T>ask(source.contact(), message, timeout)
+                        .toCompletableFuture()
+                        .join();
+            } catch (CompletionException e) {
+                boolean isTimeout = e.getCause() instanceof TimeoutException;
+                if (isTimeout && attempt < MAX_REQUEST_ATTEMPTS) {
+                    continue; // The message may have been lost.
+                }
+                throw new UnusableBackupException(
+                        "The node at " + source.contact() + ", from which " + group + " was being copied, "
+                                + (isTimeout ? "did not reply in time" : "failed: " + e.getCause()) + ". Try again.",
+                        e);
+            }
+        }
+    }
+
+    /**
+     * Returns whether the log of {@code source} has all entries after {@code last}, the end of the base backup. The
+     * storage ids are compared to make sure that the base backup is of the same group, and not of an earlier one with
+     * the same name.
+     */
+    boolean reachesBackTo(Source source, LogPosition last, Configuration baseConfiguration) throws IOException {
+        Extent extent = source.extent();
+        boolean isSameGroup = BackupSourceSelector.shareStorage(baseConfiguration, source.configuration());
+        if (!isSameGroup || last.index() < extent.base().index() || last.index() > extent.commitIndex()) {
+            return false;
+        } else if (last.index() == extent.base().index()) {
+            return last.equals(extent.base());
+        }
+        Entries found = request(source, replyTo -> new GetEntries(group, last.index(), last.index(), replyTo));
+        List<EntryBatch> batches = BackupLayout.toBatches(found.batches());
+        return found.firstIndex() == last.index()
+                && !batches.isEmpty()
+                && batches.get(0).first().equals(last);
+    }
+
+    /**
+     * Writes the whole group, or the entries after {@code after}. Returns false if the log was compacted or the
+     * snapshot replaced during the copy.
+     */
+    boolean write(BackupWriter writer, Source source, LogPosition after) throws IOException {
+        boolean isFull = after.equals(LogPosition.ZERO);
+        GroupSectionHeader label =
+                new GroupSectionHeader(group, new NodeId(source.extent().node()), after, source.configuration());
+        writer.record(BackupFormat.GROUP, label.toBytes());
+        Optional<SnapshotInfo> snapshot = isFull ? source.snapshot() : Optional.empty();
+        LogPosition before = snapshot.map(SnapshotInfo::position).orElse(after);
+        lastKeepAliveNanos = 0;
+        if (snapshot.isPresent()) {
+            writer.record(BackupFormat.SNAPSHOT, BackupLayout.ofSnapshot(snapshot.get()));
+        }
+        Optional<LogPosition> last = writeEntries(writer, source, before, snapshot);
+        if (last.isEmpty() || (snapshot.isPresent() && !writeSnapshot(writer, source, snapshot.get()))) {
+            return false;
+        }
+        writer.endGroup(last.get());
+        if (snapshot.isPresent()) {
+            List<Source> sources =
+                    Stream.concat(Stream.of(source), intact.stream()).distinct().toList();
+            new EventHistoryCopier(this::historyPage, sources)
+                    .copy(before.index(), page -> writer.history(label, page));
+        }
+        return true;
+    }
+
+    private Optional<EventPage> historyPage(Source source, long index) throws IOException {
+        Entries reply = request(source, replyTo -> new GetEntries(group, index, GetEntries.EVENT_HISTORY, replyTo));
+        return Optional.of(reply.batches()).filter(bytes -> bytes.length > 0).map(EventPage::ofBytes);
+    }
+
+    private Optional<LogPosition> writeEntries(
+            BackupWriter writer, Source source, LogPosition before, Optional<SnapshotInfo> snapshot)
+            throws IOException {
+        long lastIndex = source.extent().commitIndex();
+        LogPosition reached = before;
+        while (reached.index() < lastIndex) {
+            if (snapshot.isPresent() && !keepSnapshotAlive(source, snapshot.get())) {
+                return Optional.empty();
+            }
+            long next = reached.index() + 1;
+            Entries found = request(source, replyTo -> new GetEntries(group, next, lastIndex, replyTo));
+            List<EntryBatch> batches = BackupLayout.toBatches(found.batches());
+            if (found.firstIndex() != next || batches.isEmpty()) {
+                return Optional.empty();
+            }
+            writer.record(BackupFormat.ENTRIES, found.batches());
+            reached = batches.get(batches.size() - 1).last();
+        }
+        return Optional.of(reached);
+    }
+
+    private boolean keepSnapshotAlive(Source source, SnapshotInfo snapshot) throws IOException {
+        long now = System.nanoTime();
+        if (snapshot.lengthBytes() == 0 || (lastKeepAliveNanos != 0 && now - lastKeepAliveNanos < KEEP_ALIVE_NANOS)) {
+            return true;
+        }
+        lastKeepAliveNanos = now;
+        return fetchChunk(source, BackupLayout.ofSnapshot(snapshot), 0).bytes().length > 0;
+    }
+
+    private Piece fetchChunk(Source source, byte[] snapshot, long offset) throws IOException {
+        return request(source, replyTo -> new GetPiece(group, snapshot, offset, replyTo));
+    }
+
+    /** Pauses for as long as the last step took, to leave capacity for the cluster's clients. */
+    private static void throttle(long startNanos) {
+        LockSupport.parkNanos(Math.min(System.nanoTime() - startNanos, MAX_PAUSE_NANOS));
+    }
+
+    private boolean writeSnapshot(BackupWriter writer, Source source, SnapshotInfo snapshot) throws IOException {
+        byte[] name = BackupLayout.ofSnapshot(snapshot);
+        long offset = 0;
+        long throttleUntilNanos = System.nanoTime() + THROTTLE_DURATION_NANOS;
+        while (offset < snapshot.lengthBytes()) {
+            long startNanos = System.nanoTime();
+            byte[] bytes = fetchChunk(source, name, offset).bytes();
+            if (bytes.length == 0) {
+                return false;
+            }
+            writer.record(BackupFormat.CHUNK, bytes);
+            offset += bytes.length;
+            if (System.nanoTime() - throttleUntilNanos < 0) {
+                throttle(startNanos);
+            }
+        }
+        return true;
+    }
+}

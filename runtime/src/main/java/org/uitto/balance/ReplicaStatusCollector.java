@@ -1,0 +1,112 @@
+package org.uitto.balance;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.uitto.balance.Balancing.Access;
+import org.uitto.balance.Balancing.Access.NodeAnswer;
+import org.uitto.log.GroupId;
+import org.uitto.node.ReplicaAddress;
+import org.uitto.role.GroupStatus;
+
+/**
+ * Collects the replica status of all nodes: the known ones, the ones to be added, and all members that these report.
+ * Blocks its thread.
+ */
+final class ReplicaStatusCollector {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    private final Access access;
+    private final BalanceGoal goal;
+    private final Duration timeout;
+    private final Set<GroupId> unresponsiveGroups = new TreeSet<>();
+
+    ReplicaStatusCollector(Access access, BalanceGoal goal, Duration timeout) {
+        this.access = access;
+        this.goal = goal;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Returns the replicas of each responding node, by address. Waits for a node that has just started to start its
+     * groups.
+     */
+    SortedMap<String, List<GroupStatus>> run() {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        SortedMap<String, List<GroupStatus>> replies = queryAll();
+        while (isStarting(replies) && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            replies = queryAll();
+        }
+        return replies;
+    }
+
+    /** Returns the groups that had an unresponsive replica on a responding node in the last query. */
+    Set<GroupId> unresponsiveGroups() {
+        return unresponsiveGroups;
+    }
+
+    private SortedMap<String, List<GroupStatus>> queryAll() {
+        unresponsiveGroups.clear();
+        SortedMap<String, List<GroupStatus>> replies = new TreeMap<>();
+        Set<String> asked = new HashSet<>();
+        Set<String> next = new TreeSet<>(access.contacts());
+        next.addAll(goal.coming().values());
+        while (!next.isEmpty()) {
+            replies.putAll(ask(next));
+            asked.addAll(next);
+            next.clear();
+            replies.values().stream()
+                    .flatMap(List::stream)
+                    .flatMap(status -> status.configuration().members().values().stream())
+                    .flatMap(member -> member.contact().stream())
+                    .map(ReplicaAddress::withoutStart)
+                    .filter(contact -> !asked.contains(contact))
+                    .forEach(next::add);
+        }
+        return replies;
+    }
+
+    private Map<String, List<GroupStatus>> ask(Collection<String> contacts) {
+        Map<String, CompletableFuture<Optional<NodeAnswer>>> requests = new LinkedHashMap<>();
+        contacts.forEach(contact -> requests.put(
+                contact,
+                access.replicas(contact, timeout)
+                        .handle((node, failure) -> Optional.ofNullable(node))
+                        .toCompletableFuture()));
+        Map<String, List<GroupStatus>> replies = new LinkedHashMap<>();
+        requests.forEach((contact, request) -> request.join().ifPresent(node -> {
+            replies.put(contact, node.replicas());
+            unresponsiveGroups.addAll(node.silent());
+        }));
+        return replies;
+    }
+
+    private boolean isStarting(Map<String, List<GroupStatus>> replies) {
+        Set<GroupId> all = replies.values().stream()
+                .flatMap(ReplicaStatusCollector::groups)
+                .collect(Collectors.toSet());
+        return goal.coming().values().stream()
+                .filter(replies::containsKey)
+                .anyMatch(contact -> groups(replies.getOrDefault(contact, List.of()))
+                                .distinct()
+                                .count()
+                        < all.size());
+    }
+
+    private static Stream<GroupId> groups(List<GroupStatus> replicas) {
+        return replicas.stream().map(GroupStatus::group);
+    }
+}

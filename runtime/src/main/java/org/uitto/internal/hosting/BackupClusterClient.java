@@ -1,0 +1,152 @@
+package org.uitto.internal.hosting;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.uitto.backup.BackupCluster;
+import org.uitto.backup.KeeperMessage;
+import org.uitto.backup.internal.RepeatedAsk;
+import org.uitto.backup.internal.source.BackupSource;
+import org.uitto.backup.internal.source.LogTail;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.log.GroupId;
+import org.uitto.node.ReplicaAddress;
+import org.uitto.pieces.PatientAsk;
+import org.uitto.recovery.Recovery;
+import org.uitto.recovery.RecoveryMessage.Order;
+import org.uitto.recovery.RecoveryMessage.Outcome;
+import org.uitto.recovery.internal.RecoveryAgent;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
+import org.uitto.replicated.internal.session.CommandTimestampReader;
+import org.uitto.role.GroupStatus;
+
+/** Gives backups and recoveries access to the cluster. */
+public final class BackupClusterClient implements BackupCluster, Recovery.Access {
+    private final ActorSystem<?> system;
+    private final UittoSettings settings;
+    private final LocalReplicaRunner hosting;
+    private final AdminClient adminClient;
+    private final Function<GroupId, KnownAddresses> contacts;
+
+    /** The member addresses of each group, from the latest status replies. */
+    private final Map<GroupId, MemberAddresses> members = new ConcurrentHashMap<>();
+
+    /** @param configurationIndex the log index of the newest configuration that any node has reported */
+    private record MemberAddresses(long configurationIndex, Set<String> contacts) {}
+
+    /** @param contacts the candidate addresses of a group's replicas */
+    public BackupClusterClient(
+            ActorSystem<?> system,
+            UittoSettings settings,
+            LocalReplicaRunner hosting,
+            AdminClient adminClient,
+            Function<GroupId, KnownAddresses> contacts) {
+        this.system = system;
+        this.settings = settings;
+        this.hosting = hosting;
+        this.adminClient = adminClient;
+        this.contacts = contacts;
+    }
+
+    @Override
+    public List<String> contacts() {
+        return Stream.concat(
+                        settings.contacts().stream(),
+                        members.values().stream().flatMap(known -> known.contacts().stream()))
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public Duration discoveryTimeout() {
+        return settings.proxy().giveUpAfter();
+    }
+
+    @Override
+    public CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout) {
+        return adminClient.node(contact, timeout).thenApply(node -> {
+            Map<GroupId, Set<String>> groups = new TreeMap<>();
+            node.unresponsive().forEach(group -> groups.put(group, Set.of()));
+            node.statuses().forEach(replica -> groups.put(replica.group().group(), contacts(replica.group())));
+            node.statuses().forEach(replica -> learn(replica.group()));
+            return groups;
+        });
+    }
+
+    /** Remembers the member addresses, because all configured nodes may have been replaced by the next use. */
+    private void learn(GroupStatus status) {
+        members.merge(
+                status.group(),
+                new MemberAddresses(status.configurationIndex(), contacts(status)),
+                (known, reported) -> reported.configurationIndex() < known.configurationIndex() ? known : reported);
+    }
+
+    private static Set<String> contacts(GroupStatus status) {
+        return status.configuration().members().values().stream()
+                .flatMap(member -> member.contact().stream())
+                .map(ReplicaAddress::withoutStart)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public List<String> contactsOf(GroupId group) {
+        return contacts.apply(group).all();
+    }
+
+    @Override
+    public CompletionStage<Long> committedIndex(GroupId group) {
+        return hosting.eventPages(group).committedIndex();
+    }
+
+    @Override
+    public CompletionStage<ReplicaStatus> status(GroupId group, String contact, Duration timeout) {
+        return adminClient.status(group, ReplicaAddress.withoutStart(contact), false, timeout);
+    }
+
+    @Override
+    public Optional<Instant> lastWritten(GroupId group, String contact, long lastIndex, Duration timeout) {
+        return LogTail.find(this, group, contact, lastIndex, timeout, CommandTimestampReader::last);
+    }
+
+    @Override
+    public <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> request, Duration timeout) {
+        return RepeatedAsk.ask(
+                system,
+                BackupSource.REQUEST_TIMEOUT,
+                () -> adminClient
+                        .logins()
+                        .ask(
+                                path(contact, BackupSource.NAME),
+                                timeout,
+                                (source, wrap) -> PatientAsk.<T>ask(system, source, request.andThen(wrap), timeout)));
+    }
+
+    @Override
+    public ActorSelection newBeginnings(String contact) {
+        return Adapter.toClassic(system).actorSelection(path(contact, RecoveryAgent.NAME));
+    }
+
+    @Override
+    public CompletionStage<Outcome> order(String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
+        return adminClient.askAsOperator(path(contact, RecoveryAgent.NAME), Outcome.class, order, timeout);
+    }
+
+    private String path(String contact, String actor) {
+        return AdminClient.parseAddress(contact).address(settings.members().systemName()) + "/system/" + actor;
+    }
+}

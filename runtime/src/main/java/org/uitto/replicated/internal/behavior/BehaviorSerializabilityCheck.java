@@ -1,0 +1,141 @@
+package org.uitto.replicated.internal.behavior;
+
+import java.io.NotSerializableException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.DisabledJavaSerializer;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializer;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+
+/**
+ * Checks, before a replica starts, that its behavior's commands, events and states can be serialized, as far as the
+ * behavior's type arguments and its empty state reveal.
+ */
+public final class BehaviorSerializabilityCheck {
+    private static final int COMMAND = 0;
+    private static final int EVENT = 1;
+    private static final int STATE = 2;
+
+    private final ActorSystem<?> system;
+    private final KryoCodec kryo;
+    private final Type[] types;
+
+    private BehaviorSerializabilityCheck(ActorSystem<?> system, Class<?> behavior) {
+        this.system = system;
+        this.kryo = KryoCodec.get(system);
+        this.types = typesOf(behavior);
+    }
+
+    /**
+     * Returns instructions to make the events and the state of {@code behavior} serializable; empty if no problem was
+     * found.
+     */
+    public static Optional<String> missingForLog(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
+        BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
+        Optional<String> missing = classes.missing(List.of(classes.types[EVENT], classes.types[STATE]));
+        return missing.isPresent() ? missing : missingIn(system, Inside.emptyState(behavior));
+    }
+
+    /**
+     * Returns instructions to make the commands of {@code behavior} serializable for remote senders; empty if no
+     * problem was found.
+     */
+    public static Optional<String> missingForCommands(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
+        BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
+        return classes.missing(List.of(classes.types[COMMAND]));
+    }
+
+    /**
+     * Returns instructions to make {@code behavior} usable as a hosted behavior, such as an entity; empty if no problem
+     * was found. The host's events and state contain those of the behavior, so Uitto's Kryo serializer must know their
+     * classes.
+     */
+    public static Optional<String> missingForHosted(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
+        BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
+        return classes.kryo.missingRegistrations(
+                List.of(classes.types[COMMAND], classes.types[EVENT], classes.types[STATE]));
+    }
+
+    private static Optional<String> missingIn(ActorSystem<?> system, @Nullable Object emptyState) {
+        if (emptyState == null) {
+            return Optional.empty();
+        }
+        try {
+            new ValueCodec(system).write(List.of(emptyState));
+            return Optional.empty();
+        } catch (CodecException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
+    }
+
+    private Optional<String> missing(List<Type> roots) {
+        List<Type> kryoTypes = new ArrayList<>();
+        roots.forEach(root -> collectKryoTypes(root, kryoTypes));
+        return kryo.missingRegistrations(kryoTypes);
+    }
+
+    /** Collects the types that are not bound to a serializer other than Kryo. */
+    private void collectKryoTypes(Type type, List<Type> kryoTypes) {
+        if (type instanceof Class<?> plain && plain.isSealed() && !plain.isEnum()) {
+            for (Class<?> permitted : plain.getPermittedSubclasses()) {
+                collectKryoTypes(permitted, kryoTypes);
+            }
+        } else if (isForKryo(type instanceof ParameterizedType generic ? generic.getRawType() : type)) {
+            kryoTypes.add(type);
+        }
+    }
+
+    private boolean isForKryo(Type type) {
+        if (!(type instanceof Class<?> plain)) {
+            return false;
+        }
+        try {
+            Serialization serialization = SerializationExtension.get(system);
+            Serializer serializer = serialization.serializerFor(plain);
+            return serializer instanceof KryoSerializer || serializer instanceof DisabledJavaSerializer;
+        } catch (NotSerializableException e) {
+            return true; // No other serializer is bound to it.
+        }
+    }
+
+    static Class<?> stateClass(Class<?> behavior) {
+        Type state = typesOf(behavior)[STATE];
+        Type raw = state instanceof ParameterizedType generic ? generic.getRawType() : state;
+        return raw instanceof Class<?> plain ? plain : Object.class;
+    }
+
+    /** Returns the command, event and state type arguments of a behavior class. */
+    private static Type[] typesOf(Class<?> behavior) {
+        Map<Type, Type> bound = new HashMap<>();
+        for (Class<?> type = behavior; type != null && type != Object.class; type = type.getSuperclass()) {
+            if (type.getGenericSuperclass() instanceof ParameterizedType generic) {
+                TypeVariable<?>[] variables = type.getSuperclass().getTypeParameters();
+                for (int i = 0; i < variables.length; i++) {
+                    Type argument = generic.getActualTypeArguments()[i];
+                    bound.put(variables[i], bound.getOrDefault(argument, argument));
+                }
+            }
+        }
+        TypeVariable<?>[] parameters = ReplicatedBehavior.class.getTypeParameters();
+        Type[] types = new Type[parameters.length];
+        for (int i = 0; i < parameters.length; i++) {
+            types[i] = bound.getOrDefault(parameters[i], parameters[i]);
+        }
+        return types;
+    }
+}

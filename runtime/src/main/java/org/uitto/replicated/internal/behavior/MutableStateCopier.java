@@ -1,0 +1,279 @@
+package org.uitto.replicated.internal.behavior;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.Immutable;
+import org.uitto.replicated.internal.codec.StoredValueCodec;
+import org.uitto.replicated.internal.copy.ChangeDetector;
+import org.uitto.replicated.internal.copy.ChangeDetector.Change;
+import org.uitto.replicated.internal.copy.DeclaredType;
+import org.uitto.replicated.internal.copy.DeepCopy;
+import org.uitto.replicated.internal.copy.FieldLocation;
+
+/**
+ * Gives application code a private copy of each state that is not immutable, so that the versions which a replica holds (committed,
+ * speculative, in a snapshot) never change. One guard serves a replicated actor, or all entities of a group. Not thread-safe.
+ *
+ * <p>Copying a large state for every call would make handlers that never change it many times slower. Until a handler is seen to
+ * change it, a large state of a single actor is therefore copied only for the first calls with each class of command and event, and for
+ * a sample of the later ones.
+ */
+@SuppressWarnings("ReferenceEquality") // A state that needs no copy is the identical object.
+public final class MutableStateCopier {
+    private static final Logger LOG = LoggerFactory.getLogger(MutableStateCopier.class);
+
+    /** The setting with the size up to which every call gets a copy. */
+    public static final String LIMIT_SETTING = "uitto.replica.always-copy-state-up-to";
+
+    /** For a large state, the calls with each class of command or event that get a copy. */
+    private static final int FIRST_CALLS = 5;
+
+    /** Replaces the limit for an immutable state whose persistent collections must be scanned: its handlers cost much less than a scan. */
+    private static final int SCAN_LIMIT = 100;
+
+    /** The size above which a sample shares arrays and the contents of library collections, to bound its memory. */
+    private static final long MAX_SAMPLE_SIZE = 1_000_000;
+
+    /** The total size of the copies that uncommitted commands may hold. */
+    private static final long MAX_UNCOMMITTED_SIZE = 5_000_000;
+
+    /** The total size of the copies of states that no handler changes, after which the log says how to avoid them. */
+    private static final long ADVICE_SIZE = 5_000_000;
+
+    /** A listener for handlers that change the state that they were given. */
+    public interface Listener {
+        /**
+         * Reports one call of a handler.
+         *
+         * @param message the command or the event
+         * @param before the state before the call
+         * @param changed the copy that the handler has changed
+         * @param field the first changed field
+         */
+        void stateChanged(boolean byCommandHandler, Object message, Object before, Object changed, String field);
+
+        /** Reports that a command is rejected for such a change. */
+        void refused(String reason);
+    }
+
+    private final long limit;
+    private final @Nullable StoredValueCodec serialization;
+    private final @Nullable KryoCodec kryo;
+    private final Map<Class<?>, Integer> callCounts = new HashMap<>();
+    private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
+    private final Set<FieldLocation> sharedPlaces = new HashSet<>();
+    private @Nullable Listener listener;
+    private @Nullable Object lastImmutable;
+    private boolean isChangedInPlace;
+    private boolean hasWarned;
+    private boolean isLarge;
+    private boolean wasFirstCall;
+    private boolean wasLongScan;
+    private long lastSize;
+    private long callsUntilSample;
+    private long unneededSize;
+
+    private MutableStateCopier(long limit, @Nullable ActorSystem<?> system, @Nullable KryoCodec kryo) {
+        this.limit = limit;
+        this.kryo = kryo;
+        this.serialization = system == null ? null : new StoredValueCodec(system);
+    }
+
+    /** Returns the guard of a single replicated actor. */
+    public static MutableStateCopier sampling(ActorSystem<?> system) {
+        return new MutableStateCopier(system.settings().config().getInt(LIMIT_SETTING), system, null);
+    }
+
+    /** Returns a guard that copies at any size. Without a system, parts that only a serializer can copy are shared. */
+    public static MutableStateCopier exact(@Nullable ActorSystem<?> system) {
+        return new MutableStateCopier(Long.MAX_VALUE, system, null);
+    }
+
+    /** Returns the guard of entities, whose values are written by Kryo whatever their bindings. It copies at any size. */
+    public static MutableStateCopier ofEntities(KryoCodec kryo) {
+        return new MutableStateCopier(Long.MAX_VALUE, null, kryo);
+    }
+
+    /** Reports each change of a state to {@code observer} from now on. */
+    public void reportTo(Listener observer) {
+        listener = observer;
+    }
+
+    /**
+     * Returns the state to give to application code: a private copy, or {@code state} if it needs none.
+     *
+     * @param message the command or event that the code handles; null for any other callback
+     */
+    <State> State forCall(State state, DeclaredType type, @Nullable Object message) {
+        if (state == null || type.isImmutable() || state == lastImmutable) {
+            return state;
+        }
+        return isLarge && !isChangedInPlace && !isSampled(message) ? state : copy(state, type);
+    }
+
+    private boolean isSampled(@Nullable Object message) {
+        if (message == null) {
+            return false;
+        }
+        int calls = callCounts.getOrDefault(message.getClass(), 0);
+        if (calls < FIRST_CALLS) {
+            callCounts.put(message.getClass(), calls + 1);
+        }
+        boolean followsFirstCall = wasFirstCall; // A new kind of event may have added the first mutable part.
+        wasFirstCall = calls < FIRST_CALLS;
+        return wasFirstCall || followsFirstCall || --callsUntilSample < 0;
+    }
+
+    /** Returns a private copy of {@code state}, or the state itself if it is immutable. */
+    @SuppressWarnings("unchecked")
+    <State> State copy(State state, DeclaredType type) {
+        long maxSize = isChangedInPlace ? Long.MAX_VALUE : Math.max(limit, MAX_SAMPLE_SIZE);
+        DeepCopy copy = new DeepCopy(state, type, maxSize);
+        boolean isImmutable = copy.isComplete() && copy.value() == state;
+        boolean isScanCostly = isImmutable && copy.hasScannedPersistent() && limit < Long.MAX_VALUE;
+        lastImmutable = isImmutable ? state : null;
+        lastSize = copy.size();
+        wasLongScan = isImmutable && copy.hasScannedPersistent() && lastSize > SCAN_LIMIT;
+        isLarge = lastSize > (isScanCostly ? Math.min(limit, SCAN_LIMIT) : limit);
+        callsUntilSample = lastSize; // A copy costs about 2 % of one command for each value.
+        if (!isImmutable && !isChangedInPlace && !isLarge && lastSize > SCAN_LIMIT) {
+            noteUnneededCopy(state);
+        }
+        if (!copy.sharedPlaces().isEmpty()) {
+            sharedPlaces.addAll(copy.sharedPlaces());
+        }
+        return (State) (lastSize > maxSize ? copy.value() : completed(state, copy));
+    }
+
+    private void noteUnneededCopy(Object state) {
+        boolean hasAdvised = unneededSize > ADVICE_SIZE;
+        unneededSize += lastSize;
+        if (!hasAdvised && unneededSize > ADVICE_SIZE) {
+            LOG.warn(
+                    "The state {} has mutable parts, so its {} values are copied for every call of a handler, although none has"
+                            + " changed it so far. If none ever does, annotate the class with @{} to save the copies; see"
+                            + " docs/guide/behaviors.md.",
+                    state.getClass().getName(),
+                    lastSize,
+                    Immutable.class.getName());
+        }
+    }
+
+    /** Returns a private copy of an event, which a handler may change or put into the state, or the event itself if it is immutable. */
+    @SuppressWarnings("unchecked")
+    <Event> Event copyOfEvent(Event event, DeclaredType type) {
+        return event == null || type.isImmutable()
+                ? event
+                : (Event) completed(event, new DeepCopy(event, type, Long.MAX_VALUE));
+    }
+
+    private Object completed(Object original, DeepCopy copy) {
+        if (copy.isComplete()) {
+            return copy.value();
+        }
+        try {
+            if (kryo != null) {
+                return kryo.wake(kryo.rest(original));
+            }
+            return serialization == null
+                    ? copy.value()
+                    : serialization.read(serialization.write(original)).value();
+        } catch (IllegalArgumentException | KryoSerializationException e) {
+            return copy.value(); // The log and snapshots report a value that cannot be serialized.
+        }
+    }
+
+    /** Calls an event handler with {@code copy}, and learns whether it changes states in place. */
+    <State> State applyEvent(State state, State copy, DeclaredType type, Object event, UnaryOperator<State> handler) {
+        if (isChangedInPlace && listener == null && (hasWarned || !isLarge)) {
+            return handler.apply(copy);
+        }
+        ChangeDetector detector = new ChangeDetector(copy, type);
+        State after = handler.apply(copy);
+        detector.firstChange().ifPresent(change -> changed(false, event, state, copy, change));
+        return after;
+    }
+
+    /** Records that a handler has changed {@code copy}. From now on every call gets a copy. */
+    void changed(boolean byCommandHandler, Object message, Object state, Object copy, Change change) {
+        isChangedInPlace = true;
+        if (listener != null) {
+            listener.stateChanged(byCommandHandler, message, state, copy, change.name());
+        }
+        if (isLarge && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "The handler of {} changes {} in place, in a state of about {} values ({} = {}). The state is copied for"
+                            + " every command, which is slow. Return a new state with persistent collections instead, see"
+                            + " docs/guide/behaviors.md.",
+                    message.getClass().getName(),
+                    change.name(),
+                    lastSize,
+                    LIMIT_SETTING,
+                    limit);
+        }
+    }
+
+    /** Returns the exception that rejects a command. */
+    IllegalStateException refusal(String reason) {
+        if (listener != null) {
+            listener.refused(reason);
+        }
+        return new IllegalStateException(reason);
+    }
+
+    /** Returns whether some state has held one mutable object in several places. */
+    boolean hasSharedObjects() {
+        return !sharedPlaces.isEmpty();
+    }
+
+    /** Returns whether to find out if one event of a command stores an object twice and a later one changes it. */
+    boolean mayShareAndChange(Object command, int eventCount) {
+        if (eventCount < 2 || batchCounts.getOrDefault(command.getClass(), 0) >= FIRST_CALLS) {
+            return false;
+        }
+        batchCounts.merge(command.getClass(), 1, Integer::sum);
+        return true;
+    }
+
+    /** Returns a change to an object in one of those places. */
+    Optional<Change> changeOfSharedObject(ChangeDetector detector) {
+        return detector.firstChangeAt(sharedPlaces::contains);
+    }
+
+    /** Returns the names of those places. */
+    List<String> sharedPlaces() {
+        return sharedPlaces.stream().map(FieldLocation::toString).sorted().toList();
+    }
+
+    /** Returns whether a long scan has just proved {@code state} immutable, and the next state would be scanned again. */
+    boolean hasScannedAtLength(@Nullable Object state) {
+        return wasLongScan && state == lastImmutable && (limit == Long.MAX_VALUE || isChangedInPlace);
+    }
+
+    /** Returns whether a handler was seen to change a state. */
+    boolean isChangedInPlace() {
+        return isChangedInPlace;
+    }
+
+    /** Returns whether every call copies a large state. */
+    boolean copiesLargeState() {
+        return isChangedInPlace && isLarge;
+    }
+
+    /** Returns whether {@code commandCount} uncommitted commands, each with its own copy, hold as much memory as they may. */
+    public boolean isMemoryExhaustedBy(int commandCount) {
+        return isChangedInPlace && commandCount * lastSize > MAX_UNCOMMITTED_SIZE;
+    }
+}

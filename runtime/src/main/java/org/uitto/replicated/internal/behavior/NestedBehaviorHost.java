@@ -1,0 +1,73 @@
+package org.uitto.replicated.internal.behavior;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.role.internal.AgreedProtocolVersion;
+
+/** A replicated behavior that hosts other behaviors, such as entities. Their code also determines its state. */
+public interface NestedBehaviorHost {
+    /** Returns the classes of the hosted behaviors and of their states. */
+    List<Class<?>> hostedClasses();
+
+    /** Returns the guard of the behaviors that it runs; empty if it leaves them unguarded. */
+    default Optional<MutableStateCopier> guard() {
+        return Optional.empty();
+    }
+
+    /** Passes the replica's clock, in milliseconds since the epoch. */
+    default void useClock(LongSupplier clock) {}
+
+    /** Returns the commands that correct the stored times of timers in {@code state}, after the clock was found to have been ahead. */
+    default Iterator<?> timerCorrections(Object state) {
+        return Collections.emptyIterator();
+    }
+
+    /** Returns the failure handling of its parts; empty if no part can fail alone. */
+    default Optional<Failures> failures() {
+        return Optional.empty();
+    }
+
+    /** Confines a failure to the hosted part whose committed event cannot be applied or whose stored data cannot be read. */
+    interface Failures {
+        /** Enables isolation. Until then such a failure is thrown, as a test needs it to be. */
+        void isolate();
+
+        /** Returns {@code state}, which was read from a snapshot, after an attempt to recover its failed parts. */
+        Object restored(Object state);
+
+        /**
+         * Returns an event to apply in place of one that Kryo cannot deserialize; empty if it belongs to no single part.
+         *
+         * @param event the serialized event and nothing else
+         */
+        Optional<Object> placeholder(String manifest, Input event, ClassShapes writtenAs);
+
+        /** Returns whether {@code state} holds unapplied events or unread states. A snapshot of it needs protocol version 3. */
+        boolean retainsEvents(Object state);
+
+        /** Returns the parts that have failed in {@code state}. */
+        FailedEntities in(Object state);
+    }
+
+    /** Passes the protocol version that the group has agreed on, before the first command or event. */
+    default void useVersion(AgreedProtocolVersion version) {
+        useThirdVersion(() -> version.isAtLeast(ProtocolVersion.THIRD));
+    }
+
+    /** Passes whether the group has agreed on version 3, to a behavior that may not depend on the Raft packages. */
+    default void useThirdVersion(BooleanSupplier isAgreed) {}
+
+    /**
+     * Announces commands or events that are about to be handled in order, starting from {@code state}, so that their
+     * data can be prefetched together. Has no observable effect.
+     */
+    void prefetch(Object state, List<?> upcoming);
+}

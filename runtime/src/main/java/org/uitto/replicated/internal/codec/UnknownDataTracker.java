@@ -1,0 +1,110 @@
+package org.uitto.replicated.internal.codec;
+
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.uitto.kryo.Omission;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+
+/**
+ * Records the data that is missing from a replica's state because this node's classes cannot represent it. This happens
+ * during a rolling update, when a newer version of the application has written it. The log still has the data, so it
+ * must not be compacted by a snapshot of such a state.
+ */
+public final class UnknownDataTracker {
+    private static final int MAX_NAMED = 100;
+
+    /** The extent of the missing data. */
+    public enum Extent {
+        /** Nothing is missing. */
+        NONE,
+        /**
+         * Fields of events or of the state that no handler here uses. The state is as complete as this version allows.
+         */
+        PARTS,
+        /** Whole events, so this replica is behind the others. */
+        EVENTS,
+        /** The whole state. */
+        STATE
+    }
+
+    private final Set<Omission> omissions = new LinkedHashSet<>();
+    private Extent extent = Extent.NONE;
+    private Optional<NodeId> upToDateNode = Optional.empty();
+
+    Extent extent() {
+        return extent;
+    }
+
+    public boolean isEmpty() {
+        return extent == Extent.NONE;
+    }
+
+    /** Returns whether whole events or the whole state are missing. */
+    public boolean isBehind() {
+        return extent.compareTo(Extent.EVENTS) >= 0;
+    }
+
+    /** Returns whether the whole state is missing. */
+    public boolean isStateless() {
+        return extent == Extent.STATE;
+    }
+
+    /** Returns a node whose classes can represent the missing data, if one is known. */
+    public Optional<NodeId> upToDateNode() {
+        return upToDateNode;
+    }
+
+    /**
+     * Records missing data.
+     *
+     * @return whether this omission is new
+     */
+    public boolean record(Extent newExtent, Omission omission, Optional<NodeId> writer) {
+        if (newExtent.compareTo(extent) > 0) {
+            extent = newExtent;
+        }
+        if (writer.isPresent()) {
+            upToDateNode = writer;
+        }
+        return omissions.size() < MAX_NAMED && omissions.add(omission);
+    }
+
+    /** Describes the missing data for an operator. */
+    @Override
+    public String toString() {
+        return omissions.stream().map(Omission::text).collect(Collectors.joining(", "));
+    }
+
+    public byte[] toBytes() {
+        Output output = new Output(64, -1);
+        for (Omission omission : omissions) {
+            output.writeVarInt(omission.classId(), false);
+            output.writeString(omission.part());
+            output.writeString(omission.text());
+        }
+        return output.toBytes();
+    }
+
+    /** Decodes the result of {@link #toBytes}. */
+    public static Set<Omission> omissions(byte[] bytes) throws CodecException {
+        Input input = new Input(bytes);
+        Set<Omission> omissions = new LinkedHashSet<>();
+        try {
+            while (!input.end()) {
+                omissions.add(new Omission(
+                        input.readVarInt(false),
+                        String.valueOf(input.readString()),
+                        String.valueOf(input.readString())));
+            }
+        } catch (KryoException e) {
+            throw new CodecException("The snapshot's list of skipped data is corrupt: " + e.getMessage(), e);
+        }
+        return omissions;
+    }
+}

@@ -1,0 +1,24 @@
+package org.uitto.replicated.internal.effect;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A side effect that runs once an effect is committed. */
+public sealed interface PostCommitSideEffect<State> {
+    /** Runs {@code callback}. */
+    record Run<State>(Consumer<State> callback) implements PostCommitSideEffect<State> {}
+
+    /** Sends {@code replyTo} the reply that {@code message} computes from the state. */
+    record Reply<State>(ActorRef<Object> replyTo, Function<State, Object> message)
+            implements PostCommitSideEffect<State> {
+        /** Returns the reply for {@code state}; Pekko cannot send null. */
+        public Object messageFor(State state) {
+            return Objects.requireNonNull(message.apply(state), "the reply is null");
+        }
+    }
+
+    /** Stops the replica. */
+    record Stop<State>() implements PostCommitSideEffect<State> {}
+}

@@ -1,0 +1,32 @@
+package org.uitto.replicated.internal.events;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.uitto.history.EventPage;
+import org.uitto.log.Lineage;
+import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
+
+/** A source of a group's committed events, read page by page. */
+public interface EventPageSource {
+    /**
+     * Reads the page that starts at {@code index}.
+     *
+     * @return an empty page if nothing was committed there for a while; a page that starts later if no replica has the
+     *     older events; fails if no replica replies
+     */
+    CompletionStage<EventPage> from(long index);
+
+    /** Requests the current commit index from the leader. */
+    CompletionStage<Long> committedIndex();
+
+    /** Returns the origin of the latest page that had a lineage. It changes to another history only if the previous one has no leader. */
+    default EventPageSenderInfo origin() {
+        return EventPageSenderInfo.UNKNOWN;
+    }
+
+    /** Prefers replicas whose lineage has history {@code id}, which the reader's offset names. Call it before the first page. */
+    default void expectHistory(int id) {}
+
+    /** Skips replicas that are in another history than {@code own}. Call it before the first page. */
+    default void requireHistory(Supplier<Lineage> own) {}
+}

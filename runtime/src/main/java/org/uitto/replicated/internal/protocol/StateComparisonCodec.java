@@ -1,0 +1,97 @@
+package org.uitto.replicated.internal.protocol;
+
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
+import java.util.List;
+import org.uitto.kryo.KryoLimits;
+import org.uitto.log.store.LogLayout;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
+
+/** Serializes comparison messages: one byte for the type, then the components in order. */
+public final class StateComparisonCodec {
+    private static final int CHECKSUM_REPORT = 1;
+    private static final int COMPARISON_RESULT = 2;
+    private static final int SNAPSHOT_REQUEST = 3;
+    private static final int SNAPSHOT_OFFER = 4;
+    private static final int MIN_PARTICIPANT_BYTES = 2;
+
+    private StateComparisonCodec() {}
+
+    static void write(Output output, KryoLimits limits, Comparison comparison) {
+        StateComparisonMessage message = comparison.message();
+        if (message instanceof ChecksumReport report) {
+            output.writeByte(CHECKSUM_REPORT);
+            writeParticipant(output, report.from());
+            output.writeVarLong(report.index(), true);
+            output.writeString(report.state().checksum());
+            output.writeString(report.state().schema());
+        } else if (message instanceof ComparisonResult result) {
+            output.writeByte(COMPARISON_RESULT);
+            output.writeVarLong(result.index(), true);
+            output.writeString(result.verdict().name());
+            limits.writeCount(output, result.sources().size());
+            result.sources().forEach(source -> writeParticipant(output, source));
+        } else if (message instanceof SnapshotRequest request) {
+            output.writeByte(SNAPSHOT_REQUEST);
+            writeParticipant(output, request.from());
+            output.writeVarLong(request.minIndex(), true);
+        } else if (message instanceof SnapshotOffer offer) {
+            output.writeByte(SNAPSHOT_OFFER);
+            LogLayout.writeNode(output, offer.source());
+            LogLayout.writeSnapshotInfo(output, offer.snapshot());
+        } else {
+            throw new KryoException("A replica-local message cannot be sent to another node: " + message);
+        }
+    }
+
+    static Comparison read(Input input, KryoLimits limits) {
+        int kind = input.readByte();
+        return new Comparison(
+                switch (kind) {
+                    case CHECKSUM_REPORT ->
+                        new ChecksumReport(
+                                readParticipant(input),
+                                input.readVarLong(true),
+                                new StateChecksum(LogLayout.text(input), LogLayout.text(input)));
+                    case COMPARISON_RESULT ->
+                        new ComparisonResult(
+                                input.readVarLong(true),
+                                LogLayout.valid(() -> Verdict.valueOf(LogLayout.text(input))),
+                                readSources(input, limits));
+                    case SNAPSHOT_REQUEST -> new SnapshotRequest(readParticipant(input), input.readVarLong(true));
+                    case SNAPSHOT_OFFER ->
+                        new SnapshotOffer(LogLayout.readNode(input), LogLayout.readSnapshotInfo(input, limits));
+                    default ->
+                        throw new KryoException("Unknown state comparison message type " + kind
+                                + ". A newer version of Uitto wrote it: update this node");
+                });
+    }
+
+    private static List<Participant> readSources(Input input, KryoLimits limits) {
+        int count = limits.readCount(input, MIN_PARTICIPANT_BYTES);
+        List<Participant> sources = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            sources.add(readParticipant(input));
+        }
+        return sources;
+    }
+
+    /** The log uses the same encoding. */
+    public static void writeParticipant(Output output, Participant participant) {
+        LogLayout.writeNode(output, participant.node());
+        output.writeString(participant.contact());
+    }
+
+    public static Participant readParticipant(Input input) {
+        return new Participant(LogLayout.readNode(input), LogLayout.text(input));
+    }
+}

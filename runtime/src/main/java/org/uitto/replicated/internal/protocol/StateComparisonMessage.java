@@ -1,0 +1,189 @@
+package org.uitto.replicated.internal.protocol;
+
+import java.util.List;
+import java.util.Optional;
+import org.uitto.log.NodeId;
+import org.uitto.log.SnapshotInfo;
+
+/**
+ * The messages that replicas send each other, and themselves, to compare their states. Any of them may be lost; the
+ * message is then retried, or fewer states are compared. They are sent only to nodes that are known to understand them:
+ * the proposer of a comparison and its participants.
+ */
+public sealed interface StateComparisonMessage {
+    /** Calls the handler of this message. */
+    void dispatch(ComparisonHandler comparison, RepairHandler repair);
+
+    /** Handles the messages that compare checksums. */
+    interface ComparisonHandler {
+        void onChecksumReport(ChecksumReport message);
+
+        void onChecksumComputed(ChecksumComputed message);
+
+        void onVerdictOverdue(VerdictOverdue message);
+
+        void onCheckSchedule();
+
+        void onBudgetAvailable();
+
+        void onRoundTimeout(RoundTimeout message);
+    }
+
+    /** Handles the messages that verify or replace the state of a replica. */
+    interface RepairHandler {
+        void onVerdict(ComparisonResult result);
+
+        void onSnapshotRequest(SnapshotRequest message);
+
+        void onSnapshotOffer(SnapshotOffer message);
+
+        void onNotComparable();
+
+        void onHoldExpired(int number);
+
+        void onRetryRepair();
+    }
+
+    /** A message between nodes. */
+    sealed interface Remote extends StateComparisonMessage {}
+
+    /**
+     * The checksum of a state.
+     *
+     * @param schema identifies the classes of the state; only checksums with the same schema are comparable
+     */
+    record StateChecksum(String checksum, String schema) {}
+
+    /**
+     * The node and the incarnation of a replica.
+     *
+     * @param contact see {@link ConsistencyCheckSetup#contact()}
+     */
+    record Participant(NodeId node, String contact) {}
+
+    /** Reports the checksum of the state at {@code index} to the proposer of that comparison. */
+    record ChecksumReport(Participant from, long index, StateChecksum state) implements Remote {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            comparison.onChecksumReport(this);
+        }
+    }
+
+    /** The result of a comparison for one participant. */
+    enum Verdict {
+        /** A majority has the same state. */
+        ALIKE,
+        /** The state has diverged: a majority has a different one. */
+        DIFFERS,
+        /** There are several states, and none has a majority. */
+        DISPUTED
+    }
+
+    /**
+     * Informs a participant of its verdict in the comparison at {@code index}.
+     *
+     * @param sources for a diverged replica, the replicas that have the majority's state; otherwise empty
+     */
+    record ComparisonResult(long index, Verdict verdict, List<Participant> sources) implements Remote {
+        public ComparisonResult {
+            sources = List.copyOf(sources);
+        }
+
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onVerdict(this);
+        }
+    }
+
+    /**
+     * Requests a snapshot from a replica that has the majority's state.
+     *
+     * @param minIndex the lowest acceptable index of the snapshot
+     */
+    record SnapshotRequest(Participant from, long minIndex) implements Remote {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onSnapshotRequest(this);
+        }
+    }
+
+    /** The reply to {@link SnapshotRequest}: the snapshot can be fetched from {@code source} like any other. */
+    record SnapshotOffer(NodeId source, SnapshotInfo snapshot) implements Remote {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onSnapshotOffer(this);
+        }
+    }
+
+    /**
+     * This replica has computed the checksum of its own state.
+     *
+     * @param proposer the proposer of the comparison
+     * @param state empty if the state could not be serialized
+     * @param costNanos the time that the computation took
+     */
+    record ChecksumComputed(long index, Participant proposer, Optional<StateChecksum> state, long costNanos)
+            implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            comparison.onChecksumComputed(this);
+        }
+    }
+
+    /** No verdict on the restored state is to be expected. */
+    record NotComparable() implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onNotComparable();
+        }
+    }
+
+    /** Requests have waited long enough for the verification of the restored state. */
+    record HoldExpired(int number) implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onHoldExpired(number);
+        }
+    }
+
+    /** The checksum of an unverified state, or the verdict on it, may have been lost. */
+    record VerdictOverdue(Participant proposer, ChecksumReport checksum, int attempt)
+            implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            comparison.onVerdictOverdue(this);
+        }
+    }
+
+    /** A comparison may be due. */
+    record CheckSchedule() implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            comparison.onCheckSchedule();
+        }
+    }
+
+    /** The budget that was reserved for this group's comparison is now available. */
+    record BudgetAvailable() implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            comparison.onBudgetAvailable();
+        }
+    }
+
+    /** The time for reporting checksums for the comparison at {@code index} is over. */
+    record RoundTimeout(long index) implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            comparison.onRoundTimeout(this);
+        }
+    }
+
+    /** A diverged replica retries its repair. */
+    record RetryRepair() implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onRetryRepair();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package org.uitto.replicated.internal.replica;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RetryOutdatedTransfer;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.role.internal.RaftInput.TransferLeadership;
+
+/**
+ * Transfers leadership away from a node that has skipped events of a newer application version, because its replies
+ * would ignore them. Alternates between the node known to understand the events and any other node, because the former
+ * may be down. Not thread-safe.
+ */
+final class OldVersionLeaderStepDown {
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    private final NodeId self;
+    private final CommittedState<?, ?> applied;
+    private final ActorRef<RaftInput> raft;
+    private final ActorContext<ReplicaInput> context;
+    private boolean targetsWriter = true;
+
+    OldVersionLeaderStepDown(
+            NodeId self, CommittedState<?, ?> applied, ActorRef<RaftInput> raft, ActorContext<ReplicaInput> context) {
+        this.self = self;
+        this.applied = applied;
+        this.raft = raft;
+        this.context = context;
+    }
+
+    /**
+     * Called when this node is elected in {@code term}, and periodically while it leads. Does nothing unless events
+     * were skipped.
+     */
+    void onLeading(long term) {
+        if (!applied.skipped().isBehind()) {
+            return;
+        }
+        Optional<NodeId> writer = applied.skipped().upToDateNode().filter(node -> targetsWriter && !node.equals(self));
+        targetsWriter = !targetsWriter;
+        raft.tell(new TransferLeadership(writer));
+        context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new RetryOutdatedTransfer(term));
+    }
+
+    /** Returns the error to report to the operator, if any. */
+    Optional<String> error() {
+        return applied.skipped().isBehind()
+                ? Optional.of("Its classes cannot represent " + applied.skipped()
+                        + ", which a newer version of the application has written. It will not lead or serve requests until it runs"
+                        + " that version. Update it.")
+                : Optional.empty();
+    }
+}

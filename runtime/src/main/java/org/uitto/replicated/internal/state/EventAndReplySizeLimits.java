@@ -1,0 +1,89 @@
+package org.uitto.replicated.internal.state;
+
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.util.ByteString;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.ReplyBatcher;
+
+/**
+ * The size limits of events and replies: one message, or more once all members support chunking. A reply may be larger
+ * only if its proxy supports chunking too. Not thread-safe.
+ */
+public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
+    private final SizeLimit eventLimit;
+    private final SizeLimit replyLimit;
+    private final Optional<LargeMessages> messages;
+    private boolean isChunkingEnabled;
+    private SizeLimit events;
+
+    /** Creates the limits of a group without chunking. */
+    EventAndReplySizeLimits(ReplicaSettings settings) {
+        this(settings, Optional.empty());
+    }
+
+    /** @param messages the transport to other nodes */
+    public EventAndReplySizeLimits(ReplicaSettings settings, LargeMessages messages) {
+        this(settings, Optional.of(messages));
+    }
+
+    private EventAndReplySizeLimits(ReplicaSettings settings, Optional<LargeMessages> messages) {
+        this.eventLimit = settings.eventLimit();
+        this.replyLimit = settings.replyLimit();
+        this.messages = messages;
+        this.events = eventLimit;
+    }
+
+    /** Raises the limits, because all members now support chunking. */
+    public void enableChunking() {
+        isChunkingEnabled = true;
+        events = chunkedLimit(eventLimit);
+    }
+
+    public boolean isChunkingEnabled() {
+        return isChunkingEnabled;
+    }
+
+    private SizeLimit chunkedLimit(SizeLimit unchunked) {
+        return isChunkingEnabled
+                ? messages.map(transport -> transport.atLeast(unchunked)).orElse(unchunked)
+                : unchunked;
+    }
+
+    /** Returns the size limit for one command's events and reply. */
+    public SizeLimit events() {
+        return events;
+    }
+
+    /** Returns the limit for the command of {@code origin}, whose proxy must be able to receive {@code reply}. */
+    public SizeLimit eventsFor(CommandOrigin origin, Optional<byte[]> reply) {
+        boolean isDeliverable = origin.isLocal()
+                || origin.header().acceptsChunks()
+                || reply.filter(bytes -> bytes.length > eventLimit.maxBytes()).isEmpty();
+        return isDeliverable ? events() : eventLimit;
+    }
+
+    /**
+     * Serializes a reply for a proxy on another node.
+     *
+     * @param acceptsChunks whether the proxy supports chunking
+     */
+    public ByteString reply(Object message, boolean acceptsChunks, ValueCodec codec) throws CodecException {
+        SizeLimit limit = acceptsChunks ? chunkedLimit(replyLimit) : replyLimit;
+        byte[] value = codec.writeReply(message, limit);
+        if (value.length > limit.maxBytes()) {
+            throw new CodecException("Its reply has " + value.length + " bytes; " + limit.inWords());
+        }
+        return ByteString.fromArrayUnsafe(value);
+    }
+
+    @Override
+    public void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes) {
+        messages.ifPresentOrElse(transport -> transport.tell(proxy, results, lengthBytes), () -> proxy.tell(results));
+    }
+}

@@ -1,0 +1,62 @@
+package org.uitto.role.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.uitto.core.RoleState;
+import org.uitto.core.Transition;
+import org.uitto.log.Configuration;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.log.internal.LogView;
+
+/**
+ * Tracks the {@link ProtocolVersion} that one group has agreed on, as far as this node knows. It never decreases, and any thread may read it.
+ *
+ * <p>An agreement counts once it is known to be committed. After a start it is enough that the log contains it, because a leader proposes it
+ * only when all members support the version. Nodes learn of it at different log positions, so it may select what a node writes or sends, but
+ * must not affect how a committed entry is applied.
+ */
+public final class AgreedProtocolVersion implements RoleObserver {
+    private record Waiter(int version, Runnable action) {}
+
+    private final List<Waiter> waiters = new ArrayList<>();
+    private volatile int agreed = ProtocolVersion.FIRST;
+
+    /** The index of the last configuration that was examined; used by the Raft actor only. */
+    private long seenIndex = -1;
+
+    /** Returns whether the group has agreed on {@code version} or a later one. */
+    public boolean isAtLeast(int version) {
+        return agreed >= version;
+    }
+
+    /** Runs {@code action}, which must not block, once the group has agreed on {@code version} or a later one; immediately if it has. */
+    public synchronized void whenAtLeast(int version, Runnable action) {
+        if (isAtLeast(version)) {
+            action.run();
+        } else {
+            waiters.add(new Waiter(version, action));
+        }
+    }
+
+    /** Records that the group has agreed on {@code version}; an earlier version than the known one is ignored. */
+    public synchronized void advanceTo(int version) {
+        agreed = Math.max(agreed, version);
+        List<Waiter> waiting = List.copyOf(waiters);
+        waiters.clear();
+        waiting.forEach(waiter -> whenAtLeast(waiter.version(), waiter.action()));
+    }
+
+    @Override
+    public void onStarted(RoleState initial, LogView log) {
+        log.configurations().mapToInt(Configuration::version).max().ifPresent(this::advanceTo);
+    }
+
+    @Override
+    public void onTransition(RoleState before, Transition transition, LogView log) {
+        long index = log.configurationIndex();
+        if (index != seenIndex && index <= transition.next().commitIndex()) { // Rare; this runs for each message.
+            seenIndex = index;
+            log.configurationAt(index).map(Configuration::version).ifPresent(this::advanceTo);
+        }
+    }
+}

@@ -1,0 +1,444 @@
+package org.uitto.replicated.internal.behavior;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.internal.ValueDiff;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SignalHandler;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+
+/** No callback can change a state that the engine holds. Commands and events are the code to run on the state. */
+@SuppressWarnings({"ArrayRecordComponent", "ReferenceEquality"
+}) // Applications have such records; copies differ by identity.
+class DefensiveCopyBehaviorTest {
+    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString("""
+            uitto.replica.always-copy-state-up-to = 1000
+            uitto.kryo.registrations { "org.uitto.replicated.internal.behavior.DefensiveCopyBehaviorTest$Holder" = 1100 }
+            """));
+
+    private static class Bean {
+        int count;
+    }
+
+    private static final class Cached extends Bean {
+        transient List<String> cache = new ArrayList<>();
+    }
+
+    record Holder<T>(T value) implements KryoSerializable {}
+
+    record Defensive(List<String> names) {
+        Defensive {
+            names = new ArrayList<>(names);
+        }
+    }
+
+    record Indexed(List<Bean> all, Map<String, Bean> byName) {}
+
+    @Immutable
+    record Blob(byte[] bytes) {}
+
+    @Immutable
+    private static final class NotFinal {
+        int count;
+    }
+
+    sealed interface Shape {}
+
+    record Leaf(BigDecimal price, Optional<Instant> since) implements Shape {}
+
+    record Branch(Shape left, List<Shape> others) implements Shape {}
+
+    /** An event that changes the state in place. */
+    interface Change<S> extends Consumer<S> {}
+
+    record Command<S>(Consumer<S> inHandler, List<Change<S>> events, Consumer<S> afterCommit) {}
+
+    private static final class Scripted<S> extends ReplicatedBehavior<Command<S>, Change<S>, S> {
+        Consumer<S> inCallbacks = state -> {};
+        Optional<S> empty = Optional.empty();
+
+        @Override
+        protected S emptyState() {
+            return empty.orElseThrow();
+        }
+
+        @Override
+        protected CommandHandler<Command<S>, Change<S>, S> commandHandler() {
+            return (state, command) -> {
+                command.inHandler.accept(state);
+                return Effect().persist(command.events).thenRun(command.afterCommit);
+            };
+        }
+
+        @Override
+        protected EventHandler<S, Change<S>> eventHandler() {
+            return (state, event) -> {
+                event.accept(state);
+                return state;
+            };
+        }
+
+        @Override
+        protected Timers<Command<S>> timers(S state) {
+            inCallbacks.accept(state);
+            return Timers.none();
+        }
+
+        @Override
+        protected SignalHandler<S> signalHandler() {
+            return newSignalHandlerBuilder()
+                    .onSignal(ReplicaSignal.Applied.class, (state, signal) -> inCallbacks.accept(state))
+                    .build();
+        }
+    }
+
+    private static final class Subject<S> {
+        final Scripted<S> own = new Scripted<>();
+        final MutableStateCopier guard = MutableStateCopier.sampling(KIT.system());
+        final ReplicatedBehavior<Command<S>, Change<S>, S> guarded = DefensiveCopyBehavior.of(own, guard);
+
+        S beginWith(S constant) {
+            own.empty = Optional.of(constant);
+            return Inside.emptyState(guarded);
+        }
+
+        S apply(S state, Change<S> event) {
+            return Inside.eventHandler(guarded).apply(state, event);
+        }
+
+        Effect<Change<S>, S> handle(S state, Consumer<S> inHandler, List<Change<S>> events) {
+            return Inside.commandHandler(guarded).apply(state, new Command<>(inHandler, events, own.inCallbacks));
+        }
+    }
+
+    /** A kind of mutable state, a change to it, and the field that a refusal names. */
+    record Kind<S>(String field, Supplier<S> create, Change<S> change) {
+        void assertUnchanged(S state) {
+            assertEquals(Optional.empty(), ValueDiff.firstDifference(create.get(), state));
+        }
+
+        @Override
+        public String toString() {
+            return field;
+        }
+    }
+
+    private static <T> Kind<Holder<T>> held(String field, Supplier<T> create, Consumer<T> change) {
+        return new Kind<>(field, () -> new Holder<>(create.get()), holder -> change.accept(holder.value));
+    }
+
+    static Stream<Kind<?>> kinds() {
+        return Stream.of(
+                new Kind<>("Bean.count", Bean::new, bean -> bean.count++),
+                new Kind<>("Bean.count", Cached::new, inherited -> inherited.count++),
+                new Kind<>("NotFinal.count", NotFinal::new, annotated -> annotated.count++),
+                new Kind<>("java.util.HashMap", HashMap<String, Integer>::new, map -> map.put("a", 1)),
+                new Kind<>("Defensive.names", () -> new Defensive(List.of()), state -> state.names.add("a")),
+                held("Holder.value (ArrayDeque)", () -> new ArrayDeque<>(List.of(1, 2)), ArrayDeque::poll),
+                held(
+                        "Holder.value (TreeSet)",
+                        () -> new TreeSet<Integer>(Comparator.reverseOrder()),
+                        set -> set.add(1)),
+                held("Holder.value (AtomicLong)", AtomicLong::new, AtomicLong::incrementAndGet),
+                held("Holder.value (BitSet)", BitSet::new, bits -> bits.set(1)),
+                held("Holder.value (long[])", () -> new long[][] {{1}, {2}}, rows -> rows[1][0]++),
+                held("Holder.value (ArrayList)", () -> Arrays.asList(2, 1), Collections::sort),
+                held(
+                        "Holder.value (ArrayList)",
+                        () -> Map.of("a", new ArrayList<Integer>()),
+                        map -> map.values().forEach(list -> list.add(1))),
+                held(
+                        "Bean.count",
+                        () -> List.of(Optional.of(new Bean())),
+                        list -> list.get(0).orElseThrow().count++),
+                held(
+                        "Bean.count",
+                        () -> new HashMap<>(Map.of("a", new Bean())),
+                        map -> map.values().forEach(bean -> bean.count++)));
+    }
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    <S> void anEventHandlerChangesOnlyItsResult(Kind<S> kind) {
+        S before = kind.create.get();
+        S expected = kind.create.get();
+        kind.change.accept(expected);
+
+        S after = new Subject<S>().apply(before, kind.change);
+
+        kind.assertUnchanged(before);
+        assertEquals(Optional.empty(), ValueDiff.firstDifference(expected, after));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    <S> void aCommandHandlerThatChangesTheStateIsRejected(Kind<S> kind) {
+        S state = kind.create.get();
+
+        String message = assertThrows(
+                        IllegalStateException.class, () -> new Subject<S>().handle(state, kind.change, List.of()))
+                .toString();
+
+        kind.assertUnchanged(state);
+        for (String part : List.of("Scripted changes", kind.field, "$Command", "in the event handler")) {
+            assertTrue(message.contains(part), message);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    <S> void noOtherCallbackChangesTheState(Kind<S> kind) {
+        S state = kind.create.get();
+        Subject<S> subject = new Subject<>();
+        List<S> given = new ArrayList<>();
+        subject.own.inCallbacks = kind.change.andThen(given::add);
+
+        PostCommitSideEffect<S> step =
+                Inside.steps(subject.handle(state, any -> {}, List.of())).get(0);
+        ((PostCommitSideEffect.Run<S>) step).callback().accept(state);
+        Inside.timers(subject.guarded, state);
+        Inside.signal(Inside.signalHandler(subject.guarded), state, new ReplicaSignal.Applied(1));
+
+        assertEquals(3, given.size());
+        kind.assertUnchanged(state);
+    }
+
+    @Test
+    void aCommandHandlerMayMakeAChangeThatItsEventRepeats() {
+        Change<Set<String>> add = set -> set.add("a");
+
+        var effect = new Subject<Set<String>>().handle(new TreeSet<>(), add, List.of(add));
+
+        assertEquals(List.of(add), Inside.events(effect));
+    }
+
+    @Test
+    void aCommandHandlerMayFillATransientCache() {
+        Cached state = new Cached();
+
+        new Subject<Cached>().handle(state, cached -> cached.cache.add("a"), List.of());
+
+        assertEquals(List.of(), state.cache);
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface JsonIgnore {}
+
+    private static final class LazyBean {
+        @Nullable
+        List<String> names;
+
+        @JsonIgnore
+        int memo;
+
+        List<String> names() {
+            names = names == null ? new ArrayList<>() : names;
+            return names;
+        }
+    }
+
+    @Test
+    void aCommandHandlerMayCallALazyGetterButNotFillItsResult() {
+        Subject<LazyBean> subject = new Subject<>();
+        LazyBean state = new LazyBean();
+
+        subject.handle(state, bean -> bean.memo = 1 + bean.names().size(), List.of());
+
+        assertEquals(0, state.memo);
+        assertThrows(
+                IllegalStateException.class,
+                () -> subject.handle(state, bean -> bean.names().add("a"), List.of()));
+    }
+
+    @Test
+    void immutableStatesAreNotCopied() {
+        Shape leaf = new Leaf(BigDecimal.ONE, Optional.of(Instant.EPOCH));
+        for (Object state : List.of(
+                new Branch(leaf, List.of(leaf)),
+                new Blob(new byte[8]),
+                new Holder<>(Map.of("a", Set.of(leaf))),
+                new Holder<>(Collections.unmodifiableList(new ArrayList<>(List.of("a")))),
+                scala.Option.apply(
+                        scala.collection.immutable.List$.MODULE$.empty().$colon$colon("a")))) {
+            assertSame(state, new Subject<>().apply(state, any -> {}));
+        }
+    }
+
+    @Test
+    void theStateSharesNothingWithAnEvent() {
+        record Put(List<String> names) implements Change<List<List<String>>> {
+            @Override
+            public void accept(List<List<String>> state) {
+                state.add(names);
+                names.add("by the handler");
+            }
+        }
+        List<String> names = new ArrayList<>(List.of("a"));
+
+        List<List<String>> after = new Subject<List<List<String>>>().apply(new ArrayList<>(), new Put(names));
+        names.add("by the sender");
+
+        assertEquals(List.of(List.of("a", "by the handler")), after);
+        assertEquals(List.of("a", "by the sender"), names);
+    }
+
+    @Test
+    void anObjectInTwoPlacesMayBeKeptButNotChanged() {
+        Subject<Indexed> subject = new Subject<>();
+        Change<Indexed> open = state -> {
+            Bean bean = new Bean();
+            state.all.add(bean);
+            state.byName.put("n" + state.all.size(), bean);
+        };
+        Indexed state = subject.apply(new Indexed(new ArrayList<>(), new HashMap<>()), open);
+
+        subject.handle(state, any -> {}, List.of(open));
+        String message = assertThrows(
+                        IllegalStateException.class,
+                        () -> subject.handle(state, any -> {}, List.of(each -> each.all.get(0).count++)))
+                .toString();
+
+        for (String part : List.of("Bean.count", "Indexed.all", "Indexed.byName", "refer to it by key")) {
+            assertTrue(message.contains(part), message);
+        }
+    }
+
+    @Test
+    void oneCommandMayNotStoreAnObjectTwiceAndChangeIt() {
+        Change<Indexed> open = state -> {
+            state.all.add(new Bean());
+            state.byName.put("n", state.all.get(0));
+        };
+        Indexed empty = new Indexed(new ArrayList<>(), new HashMap<>());
+
+        assertThrows(
+                IllegalStateException.class,
+                () -> new Subject<Indexed>().handle(empty, any -> {}, List.of(open, each -> each.all.get(0).count++)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    <S> void aConstantEmptyStateNeverChanges(Kind<S> kind) {
+        Subject<S> subject = new Subject<>();
+        S constant = subject.beginWith(kind.create.get());
+
+        S after = subject.apply(constant, kind.change);
+        assertThrows(IllegalStateException.class, () -> subject.handle(constant, kind.change, List.of()));
+
+        kind.assertUnchanged(constant);
+        assertTrue(ValueDiff.firstDifference(constant, after).isPresent());
+    }
+
+    @Test
+    void handlersRecognizeAConstantEmptyState() {
+        Subject<Holder<List<String>>> subject = new Subject<>();
+        Holder<List<String>> constant = subject.beginWith(new Holder<>(new ArrayList<>()));
+        List<Boolean> recognized = new ArrayList<>();
+        subject.own.inCallbacks = state -> recognized.add(state == constant);
+
+        subject.handle(constant, subject.own.inCallbacks, List.of());
+        subject.apply(constant, subject.own.inCallbacks::accept);
+        Inside.timers(subject.guarded, constant);
+
+        assertEquals(List.of(true, true, true), recognized);
+    }
+
+    private static List<Integer> large() {
+        return new ArrayList<>(IntStream.range(0, 5_000).boxed().toList());
+    }
+
+    @Test
+    void aLargeStateThatNoHandlerChangesIsRarelyCopied() {
+        Subject<List<Integer>> subject = new Subject<>();
+        List<Integer> state = large();
+        Change<List<Integer>> nothing = any -> {};
+
+        long copies = IntStream.range(0, 20_000)
+                .filter(i -> subject.apply(state, nothing) != state)
+                .count();
+
+        assertEquals(1 + 5 + 1 + 3, copies, "to measure it, the first calls, the one after them, and the samples");
+        assertFalse(subject.guard.isMemoryExhaustedBy(100_000));
+    }
+
+    @Test
+    void aLargeStateIsCopiedForANewKindOfEventAndAlwaysAfterItWasChanged() {
+        Subject<List<Integer>> subject = new Subject<>();
+        List<Integer> state = large();
+        Change<List<Integer>> nothing = any -> {};
+        IntStream.range(0, 100).forEach(i -> subject.apply(state, nothing));
+
+        assertEquals(5_001, subject.apply(state, list -> list.add(1)).size());
+
+        assertEquals(large(), state);
+        IntStream.range(0, 20).forEach(i -> assertNotSame(state, subject.apply(state, nothing)));
+        assertFalse(subject.guard.isMemoryExhaustedBy(1_000));
+        assertTrue(subject.guard.isMemoryExhaustedBy(1_001));
+    }
+
+    @Test
+    void aReplayCopiesALargeStateOnce() {
+        Subject<List<Integer>> subject = new Subject<>();
+        List<Integer> state = large();
+        List<List<Integer>> given = new ArrayList<>();
+        BiConsumer<List<Integer>, Integer> add = (list, number) -> {
+            given.add(list);
+            list.add(number);
+        };
+        var handler = (DefensiveCopyBehavior.Replaying<List<Integer>, Change<List<Integer>>>)
+                Inside.eventHandler(subject.guarded);
+
+        List<Integer> after = handler.applyAll(state, Collections.nCopies(100, list -> add.accept(list, 1)));
+
+        assertEquals(5_100, after.size());
+        assertEquals(large(), state);
+        assertTrue(given.stream().allMatch(each -> each == after));
+    }
+}

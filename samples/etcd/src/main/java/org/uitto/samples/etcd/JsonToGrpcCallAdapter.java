@@ -1,0 +1,128 @@
+package org.uitto.samples.etcd;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * Adapts a JSON-over-HTTP request to a gRPC call. A unary response becomes the body; a streaming response has one line
+ * per message.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the connection, which cancels the call.
+final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
+    private final MethodDescriptor<Q, R> method;
+    private final ChannelHandlerContext client;
+    private final Runnable onComplete;
+    private final Executor serial;
+    private final Listener<Q> service;
+    private final boolean isUnary;
+    private boolean headersSent;
+    private volatile boolean isCancelled;
+
+    /**
+     * Passes {@code requests} to the service.
+     *
+     * @param executor runs the service
+     * @param onComplete runs once the response has been written
+     */
+    JsonToGrpcCallAdapter(
+            ServerMethodDefinition<Q, R> definition,
+            List<Q> requests,
+            ChannelHandlerContext client,
+            Executor executor,
+            Runnable onComplete) {
+        this.method = definition.getMethodDescriptor();
+        this.client = client;
+        this.onComplete = onComplete;
+        this.serial = MoreExecutors.newSequentialExecutor(executor);
+        this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
+        this.service = definition.getServerCallHandler().startCall(this, new Metadata());
+        serial.execute(() -> {
+            requests.forEach(service::onMessage);
+            service.onHalfClose();
+            service.onReady();
+        });
+    }
+
+    /** Cancels the call because the client has disconnected. */
+    void cancel() {
+        isCancelled = true;
+        serial.execute(service::onCancel);
+    }
+
+    @Override
+    public void sendMessage(R message) {
+        String json = JsonGateway.print(message);
+        send(isUnary ? json : "{\"result\":" + json + "}\n");
+    }
+
+    private void send(String text) {
+        startResponse();
+        client.writeAndFlush(new DefaultHttpContent(JsonGateway.bytes(text)))
+                .addListener(written -> serial.execute(service::onReady));
+    }
+
+    private void startResponse() {
+        if (!headersSent) {
+            headersSent = true;
+            var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            response.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
+            HttpUtil.setTransferEncodingChunked(response, true);
+            client.write(response);
+        }
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        HttpObject last = LastHttpContent.EMPTY_LAST_CONTENT;
+        if (status.isOk()) {
+            startResponse();
+        } else if (headersSent) {
+            send(JsonFailures.inStream(status));
+        } else {
+            last = JsonFailures.response(status, isUnary);
+        }
+        client.writeAndFlush(last).addListener(written -> onComplete.run());
+        serial.execute(service::onComplete);
+    }
+
+    @Override
+    public boolean isReady() {
+        return client.channel().isWritable();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isCancelled;
+    }
+
+    @Override
+    public MethodDescriptor<Q, R> getMethodDescriptor() {
+        return method;
+    }
+
+    @Override
+    public void request(int count) {
+        // All requests have already arrived.
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+        // gRPC headers mean nothing to a JSON client.
+    }
+}

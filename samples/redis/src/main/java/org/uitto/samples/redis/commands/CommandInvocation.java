@@ -1,0 +1,180 @@
+package org.uitto.samples.redis.commands;
+
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Numbers;
+import org.uitto.samples.redis.protocol.RedisError;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.Keyspace;
+import org.uitto.samples.redis.types.PubSubBacklog;
+import org.uitto.samples.redis.types.ReplicatedConfig;
+import org.uitto.samples.redis.types.Value;
+
+/** One command invocation: its arguments and its view of the keyspace. A command must not depend on anything else. */
+public final class CommandInvocation {
+    private final ExecutionContext context;
+    private final boolean hasWaited;
+    private final List<Bytes> arguments;
+
+    CommandInvocation(ExecutionContext context, boolean hasWaited, List<Bytes> arguments) {
+        this.context = context;
+        this.hasWaited = hasWaited;
+        this.arguments = arguments;
+    }
+
+    /**
+     * Returns whether this is the retry of a blocked command. A key of the wrong type then counts as empty, because it
+     * may still be replaced by one of the right type.
+     */
+    boolean hasWaited() {
+        return hasWaited;
+    }
+
+    /** Returns the number of arguments, including the command name. */
+    int count() {
+        return arguments.size();
+    }
+
+    /** The argument at {@code index}; 0 is the name of the command. */
+    public Bytes arg(int index) {
+        return arguments.get(index);
+    }
+
+    List<Bytes> args() {
+        return arguments;
+    }
+
+    /** Returns whether the argument at {@code index} exists and equals the upper-case {@code word}, ignoring case. */
+    boolean is(int index, String word) {
+        return index < arguments.size() && arguments.get(index).is(word);
+    }
+
+    /** @throws RedisError if the argument is not an integer */
+    long integer(int index) {
+        return Numbers.integer(arguments.get(index));
+    }
+
+    /** @throws RedisError if the argument is not a number */
+    double real(int index) {
+        return Numbers.real(arguments.get(index));
+    }
+
+    /** Returns the replicated time, in epoch milliseconds. */
+    long nowMillis() {
+        return context.nowMillis();
+    }
+
+    /** Returns a random generator that yields the same values on every replica. Call it at most once per command. */
+    Random random() {
+        return context.random();
+    }
+
+    /** Returns the keyspace with all changes so far; it may contain expired keys. */
+    Keyspace keyspace() {
+        return context.state();
+    }
+
+    long setting(ReplicatedConfig setting) {
+        return keyspace().settings().getOrDefault(setting, setting.defaultValue());
+    }
+
+    void set(ReplicatedConfig setting, long value) {
+        context.set(setting, value);
+    }
+
+    /** Returns the entry of {@code key}, of any type; null if it is missing or expired. */
+    Keyspace.@Nullable Entry entry(Bytes key) {
+        return context.entry(key);
+    }
+
+    boolean exists(Bytes key) {
+        return entry(key) != null;
+    }
+
+    /**
+     * Returns the value of {@code key}; null if there is none.
+     *
+     * @throws RedisError if it has another type
+     */
+    <V extends Value> @Nullable V get(Bytes key, Class<V> type) {
+        Keyspace.Entry entry = entry(key);
+        if (entry == null) {
+            return null;
+        } else if (!type.isInstance(entry.value())) {
+            throw RedisError.wrongType();
+        }
+        return type.cast(entry.value());
+    }
+
+    /** Like {@link #get}, for a blocking command: on a retry, a value of another type also gives null. */
+    <V extends Value> @Nullable V await(Bytes key, Class<V> type) {
+        Keyspace.Entry entry = entry(key);
+        return hasWaited && entry != null && !type.isInstance(entry.value()) ? null : get(key, type);
+    }
+
+    /** Returns the keys that follow the {@code numkeys} argument at {@code index}. */
+    List<Bytes> countedKeys(int index) {
+        long count = Numbers.isInteger(arg(index)) ? integer(index) : 0;
+        if (count < 1) {
+            throw new RedisError("ERR numkeys should be greater than 0");
+        } else if (count > count() - index - 1) {
+            throw RedisError.syntax();
+        }
+        return arguments.subList(index + 1, index + 1 + (int) count);
+    }
+
+    /** Sets the value of {@code key} and keeps its expiry, if any. */
+    void put(Bytes key, Value value) {
+        Keyspace.Entry entry = entry(key);
+        put(key, value, entry == null ? Keyspace.NEVER : entry.expiresAtMillis());
+    }
+
+    /** @param expiresAtMillis {@link Keyspace#NEVER} for no expiry; a time in the past removes the key */
+    void put(Bytes key, Value value, long expiresAtMillis) {
+        if (expiresAtMillis <= nowMillis()) {
+            remove(key);
+        } else {
+            context.put(key, value, expiresAtMillis);
+        }
+    }
+
+    /** Removes {@code key} and returns whether it existed. */
+    boolean remove(Bytes key) {
+        if (keyspace().entries().get(key) == null) {
+            return false;
+        }
+        boolean existed = exists(key);
+        context.remove(key); // An expired entry is removed too.
+        return existed;
+    }
+
+    void clear() {
+        if (!keyspace().entries().isEmpty()) {
+            context.clear();
+        }
+    }
+
+    /** Publishes a message to the subscribers on all nodes. */
+    void publish(Bytes channel, Bytes content) {
+        context.publish(new PubSubBacklog.Message(channel, content));
+    }
+
+    /** Blocks until one of {@code keys} changes, then runs the command again. */
+    Reply waitFor(List<Bytes> keys, long timeoutMillis, Reply otherwise) {
+        return waitFor(keys, timeoutMillis, otherwise, arguments);
+    }
+
+    /**
+     * Blocks until one of {@code keys} changes, then runs {@code retry}.
+     *
+     * @param timeoutMillis 0 to block indefinitely
+     * @param otherwise the reply on timeout
+     * @param retry the command to run in place of this one
+     */
+    Reply waitFor(List<Bytes> keys, long timeoutMillis, Reply otherwise, List<Bytes> retry) {
+        long until = nowMillis() + timeoutMillis;
+        return new Reply.Waiting(keys, timeoutMillis == 0 || until < 0 ? Keyspace.NEVER : until, otherwise, retry);
+    }
+}

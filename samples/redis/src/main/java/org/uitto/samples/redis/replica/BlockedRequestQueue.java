@@ -1,0 +1,101 @@
+package org.uitto.samples.redis.replica;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.uitto.samples.redis.commands.ExecutionContext;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Reply;
+
+/**
+ * The blocked requests, in arrival order. Only the leader has them; serving one is an ordinary state change.
+ *
+ * @param <W> identifies a blocked request
+ */
+public final class BlockedRequestQueue<W> {
+    private final Map<W, Reply.Waiting> waiting = new LinkedHashMap<>();
+    private final Map<Bytes, Set<W>> byKey = new HashMap<>();
+
+    /** The requests added and removed since the last {@link #settle}. */
+    private final Set<W> added = new LinkedHashSet<>();
+
+    private final Map<W, Reply.Waiting> removed = new LinkedHashMap<>();
+
+    public void add(W waiter, Reply.Waiting blocked) {
+        waiting.put(waiter, blocked);
+        added.add(waiter);
+        blocked.keys()
+                .forEach(key ->
+                        byKey.computeIfAbsent(key, k -> new LinkedHashSet<>()).add(waiter));
+    }
+
+    /** Removes a request; returns null if it is not blocked. */
+    public Reply.@Nullable Waiting remove(W waiter) {
+        Reply.Waiting blocked = waiting.remove(waiter);
+        if (blocked != null) {
+            removed.put(waiter, blocked);
+            for (Bytes key : blocked.keys()) {
+                byKey.computeIfPresent(key, (k, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
+            }
+        }
+        return blocked;
+    }
+
+    /** Returns all blocked requests. */
+    List<W> all() {
+        return List.copyOf(waiting.keySet());
+    }
+
+    /** Confirms the changes since the last call, or rolls them back; a rollback does not restore the order. */
+    void settle(boolean isConfirmed) {
+        if (!isConfirmed) {
+            Map<W, Reply.Waiting> before = new LinkedHashMap<>(removed);
+            before.keySet().removeAll(added);
+            List.copyOf(added).forEach(this::remove);
+            before.forEach(this::add);
+        }
+        added.clear();
+        removed.clear();
+    }
+
+    /** A stream reader must also be retried when its key is deleted. */
+    private static boolean readsStream(Reply.Waiting blocked) {
+        return blocked.again().get(0).at(0) == 'x' || blocked.again().get(0).at(0) == 'X';
+    }
+
+    /** Serves the requests blocked on keys that the last command touched, and then those that they unblock in turn. */
+    public void serve(ExecutionContext context, BiConsumer<W, Reply> served) {
+        Collection<Bytes> touched = context.takeTouched();
+        boolean isCleared = context.takeCleared();
+        if (waiting.isEmpty()) {
+            return;
+        }
+        Set<Bytes> toServe = new LinkedHashSet<>(touched);
+        if (isCleared) {
+            toServe.addAll(byKey.keySet());
+        }
+        Deque<Bytes> ready = new ArrayDeque<>(toServe);
+        while (!ready.isEmpty()) {
+            Bytes key = ready.remove();
+            for (W waiter : new ArrayList<>(byKey.getOrDefault(key, Set.of()))) {
+                Reply.Waiting blocked = waiting.get(waiter);
+                boolean isStillEmpty = context.entry(key) == null && blocked != null && !readsStream(blocked);
+                Reply reply = blocked == null || isStillEmpty ? null : context.retry(blocked.again());
+                if (reply != null && !(reply instanceof Reply.Waiting)) {
+                    remove(waiter);
+                    served.accept(waiter, reply);
+                }
+                ready.addAll(new LinkedHashSet<>(context.takeTouched()));
+            }
+        }
+    }
+}

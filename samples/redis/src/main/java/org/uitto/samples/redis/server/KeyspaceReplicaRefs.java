@@ -1,0 +1,186 @@
+package org.uitto.samples.redis.server;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
+import org.uitto.Raft;
+import org.uitto.ReplicatedActor;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.samples.redis.commands.InternalCommands;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.EncodedReplies;
+import org.uitto.samples.redis.replica.ReplicatedRedis;
+import org.uitto.samples.redis.replica.ReplicatedRedis.Answers;
+import org.uitto.samples.redis.replica.ReplicatedRedis.Task;
+import org.uitto.samples.redis.replica.Request;
+import org.uitto.samples.redis.types.Keyspace;
+
+/**
+ * One node's access to the replicated actors that hold the keys: a local replica of each, and a reference that reaches
+ * its leader.
+ */
+final class KeyspaceReplicaRefs {
+    /** The time that a command waits for a leader. As in the etcd server, it covers two elections and a margin. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
+    private final ActorSystem<?> system;
+    private final RedisServer server;
+    private final RedisSettings settings;
+    private final String node;
+    private final List<Group> groups;
+    private final List<ActorRef<Task>> actors = new ArrayList<>();
+
+    KeyspaceReplicaRefs(ActorSystem<?> system, RedisServer server, RedisSettings settings, String node) {
+        this.system = system;
+        this.server = server;
+        this.settings = settings;
+        this.node = node;
+        this.groups = IntStream.range(0, slots().groups()).mapToObj(Group::new).toList();
+    }
+
+    /** Starts this node's replicas. With several groups, preferred leaders are assigned round-robin. */
+    void start(ServerClock clock) {
+        List<String> nodes = List.copyOf(settings.addresses().keySet());
+        for (Group group : groups) {
+            ReplicatedActor<Task> actor = ReplicatedActor.of(
+                    Slots.nameOf(group.number),
+                    () -> new ReplicatedRedis(node, state -> isFull(group, state), clock, group));
+            boolean isSpread = groups.size() > 1 && nodes.size() > 1;
+            actors.add(Raft.get(system)
+                    .start(isSpread ? actor.withPreferredNode(nodes.get(group.number % nodes.size())) : actor));
+        }
+    }
+
+    /**
+     * Queries the number of groups over which the keys are spread. A new store adopts this node's number permanently.
+     */
+    CompletionStage<Long> countGroups() {
+        return ask(0, "", List.of(Request.command(0, false, InternalCommands.groups(groups.size()))))
+                .thenApply(all -> all.answers().get(0).reply())
+                .thenApply(reply -> EncodedReplies.isError(reply)
+                        ? 1
+                        : EncodedReplies.number(reply)); // A leader of an older version has one group.
+    }
+
+    /** Completes when the leader of every group has replied. */
+    CompletionStage<?> pingLeaders() {
+        return CompletableFuture.allOf(groups.stream()
+                .map(group -> ask(group.number, "", List.of()).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletionStage<Answers> ask(int group, String from, List<Request> requests) {
+        return CompletionStageConverter.direct(AskPattern.ask(
+                actors.get(group),
+                replyTo -> new ReplicatedRedis.Execute(from, requests, replyTo),
+                REQUEST_TIMEOUT,
+                system.scheduler()));
+    }
+
+    /** Starts sending client requests, once the number of groups is confirmed. */
+    void open() {
+        groups.forEach(group -> group.batcher.open(requests -> ask(group.number, node, requests)));
+    }
+
+    /** Fails the requests that are waiting for {@link #open}. */
+    void failUnsent(Throwable reason) {
+        groups.forEach(group -> group.batcher.failUnsent(reason));
+    }
+
+    Slots slots() {
+        return settings.slots();
+    }
+
+    RequestBatcher batcher(int group) {
+        return groups.get(group).batcher;
+    }
+
+    /** Returns the local replica's state of a group. */
+    Keyspace latest(int group) {
+        return groups.get(group).latest;
+    }
+
+    /** Returns the local states of all groups. */
+    List<Keyspace> latest() {
+        return groups.stream().map(group -> group.latest).toList();
+    }
+
+    /** Returns the total size of all groups. */
+    long bytes() {
+        long bytes = 0;
+        for (Group group : groups) {
+            bytes += group.latest.bytes();
+        }
+        return bytes;
+    }
+
+    /** Returns the total number of key changes in all groups. */
+    long changes() {
+        return latest().stream().mapToLong(Keyspace::changes).sum();
+    }
+
+    /** Returns the local entry of {@code key}, even if it has expired. */
+    Keyspace.@Nullable Entry entry(Bytes key) {
+        return latest(slots().groupOf(Slots.of(key))).entries().get(key);
+    }
+
+    long maxBytes() {
+        return latest(0).maxBytes(settings.storeBytes());
+    }
+
+    /** Returns whether the memory limit, which all groups share, is exceeded if {@code group} has {@code state}. */
+    private boolean isFull(Group group, Keyspace state) {
+        long bytes = 0;
+        for (Group each : groups) {
+            bytes += (each == group ? state : each.latest).bytes();
+        }
+        return bytes > state.maxBytes(settings.storeBytes());
+    }
+
+    /** One group; forwards its replica's notifications to the server. */
+    private final class Group implements ReplicatedRedis.Listener {
+        private final int number;
+        private final RequestBatcher batcher;
+        private volatile Keyspace latest = Keyspace.EMPTY;
+
+        Group(int number) {
+            this.number = number;
+            this.batcher = new RequestBatcher(
+                    server::execute,
+                    outcome -> server.requests().onBatchOutcome(number, outcome),
+                    () -> server.cluster().of(number).isRemote());
+        }
+
+        @Override
+        public void recovered(Keyspace state) {
+            latest = state;
+        }
+
+        @Override
+        public void committed(Keyspace state) {
+            long seen = latest.backlog().count();
+            latest = state;
+            if (state.backlog().count() != seen) {
+                server.execute(() -> server.deliver(state.backlog().after(seen)));
+            }
+        }
+
+        @Override
+        public void served(Map<Long, Bytes> replies) {
+            server.execute(() -> server.requests().onServed(replies));
+        }
+
+        @Override
+        public void leadershipLost(long term, List<Long> waiting, List<Long> unknown) {
+            server.execute(() -> server.requests().onLeadershipLost(number, term, waiting, unknown));
+        }
+    }
+}

@@ -153,7 +153,8 @@ public final class AskHome {
         }
         ActorRef<?> known = home.read.get(text);
         if (known == null) {
-            throw new KryoException("An actor reference refers to an earlier one that was not written.");
+            throw new KryoException(
+                    "Cannot deserialize an actor reference: it refers to an earlier one in the same data, which is missing.");
         }
         return (ActorRef<T>) known;
     }

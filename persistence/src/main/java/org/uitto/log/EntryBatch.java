@@ -13,7 +13,8 @@ import org.apache.pekko.annotation.InternalApi;
 public record EntryBatch(LogPosition first, Payloads payloads) {
     public EntryBatch {
         if (first.index() < 1 || first.term() < 1) {
-            throw new IllegalArgumentException("The first entry of a log is 1/1, not " + first);
+            throw new IllegalArgumentException(
+                    "The term and index of a log entry must be at least 1, but the batch starts at " + first);
         }
     }
 

@@ -54,7 +54,8 @@ public record Lineage(List<History> histories) {
      */
     public static int requireId(long id) {
         if (id < NO_ID || id > MAX_ID) {
-            throw new IllegalArgumentException(id + " is not the id of a history, which has at most 9 digits");
+            throw new IllegalArgumentException(
+                    "Invalid history id " + id + ": it must not be negative or have more than 9 digits");
         }
         return (int) id;
     }

@@ -39,7 +39,7 @@ public sealed interface LogMutation {
     record Started(long incarnation, int nonce) implements LogMutation {
         public Started {
             if (incarnation < 1) {
-                throw new IllegalArgumentException("The first incarnation is 1, not " + incarnation);
+                throw new IllegalArgumentException("The incarnation number must be at least 1, not " + incarnation);
             }
         }
 

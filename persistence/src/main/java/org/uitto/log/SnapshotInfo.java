@@ -17,8 +17,8 @@ import org.apache.pekko.annotation.InternalApi;
 public record SnapshotInfo(LogPosition position, Configuration configuration, long lengthBytes, long checksum) {
     public SnapshotInfo {
         if (position.index() < 1 || lengthBytes < 0) {
-            throw new IllegalArgumentException(
-                    "Invalid snapshot of " + lengthBytes + " bytes at " + position + ": the first entry is 1/1");
+            throw new IllegalArgumentException("Invalid snapshot of " + lengthBytes + " bytes at " + position
+                    + ": the index must be at least 1, and the length must not be negative");
         }
     }
 

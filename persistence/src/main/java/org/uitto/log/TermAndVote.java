@@ -34,7 +34,8 @@ public record TermAndVote(long term, Optional<NodeId> votedFor) {
     /** Returns this term with the vote for {@code candidate}. */
     public TermAndVote votingFor(NodeId candidate) {
         if (!mayVoteFor(candidate)) {
-            throw new IllegalStateException("Term " + term + ": the vote went to " + votedFor + ", not " + candidate);
+            throw new IllegalStateException("Cannot vote for " + candidate + " in term " + term
+                    + ": this node has already voted for " + votedFor);
         }
         return new TermAndVote(term, Optional.of(candidate));
     }

@@ -84,8 +84,8 @@ final class BackupJob {
         if (request.actors().isEmpty()) {
             earlier.endings().keySet().stream()
                     .filter(group -> !groups.contains(group))
-                    .forEach(group ->
-                            failed.put(group.value(), "It is in the base backup, but no responding node hosts it."));
+                    .forEach(group -> failed.put(
+                            group.value(), "The base backup contains this group, but no responding node hosts it."));
         }
     }
 

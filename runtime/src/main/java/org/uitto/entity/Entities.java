@@ -270,10 +270,11 @@ public final class Entities implements KryoSerializable {
         int slice = key.sliceOf(id);
         SliceRange owned = range();
         if (owned != null && !owned.contains(slice)) {
-            throw new IllegalArgumentException("Entity \"" + id + "\" of " + key.name() + " is in "
-                    + SliceRange.of(slice, owned.groups()).groupOf(key) + ", one of the " + owned.groups()
-                    + " groups of this type, and " + owned.groupOf(key) + " has " + owned
-                    + ". ClusterSharding.entityRefFor finds the right one.");
+            throw new IllegalArgumentException(
+                    "Entity \"" + id + "\" of " + key.name() + " was addressed in the wrong group: it belongs to "
+                            + SliceRange.of(slice, owned.groups()).groupOf(key) + ", not to " + owned.groupOf(key)
+                            + ", which hosts only " + owned + " (the type has " + owned.groups()
+                            + " groups). Use ClusterSharding.entityRefFor, which routes to the right group.");
         }
         return find(slice, id);
     }

@@ -71,8 +71,7 @@ final class HostedEntityType<Command> {
             if (known.join() != count) {
                 system.log()
                         .error(
-                                "Entity type {} has {}, but this node runs {} because of a count that it stored earlier. If you recreated the type,"
-                                        + " also delete {} from the journal, and restart this node.",
+                                "Entity type {} has {}, but this node runs {}, the number that it stored in its journal earlier. If you recreated the type, also delete {} from the journal, and restart this node.",
                                 entity.typeKey().name(),
                                 formatCount(count),
                                 formatCount(known.join()),

@@ -112,7 +112,7 @@ final class ImportHandler {
         Class<?> expected = instance.behavior().stateClass();
         if (!allowsSnapshots) {
             throw new RefusedException(
-                    "It needs its snapshot, and importing one needs protocol version 3. Run `uitto upgrade --yes`, then import again.",
+                    "This entity can only be imported with its snapshot, and importing one needs protocol version 3. Run `uitto upgrade --yes`, then import again.",
                     null);
         } else if (!expected.isInstance(state)) {
             throw new RefusedException(

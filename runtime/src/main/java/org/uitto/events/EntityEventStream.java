@@ -77,8 +77,8 @@ final class EntityEventStream {
         int count = Math.max(1, after.groups().size());
         if (!after.equals(EventOffset.NONE) && count != groups.size()) {
             throw new IllegalArgumentException("Offset " + after + " covers " + count + " groups, but slices "
-                    + minSlice + " to " + maxSlice + " of " + key.name() + " are in " + groups.size() + ", " + groups
-                    + ". An offset is valid only for the slices that it was read from.");
+                    + minSlice + " to " + maxSlice + " of " + key.name() + " span " + groups.size() + " groups: "
+                    + groups + ". An offset is valid only for the slices that it was read from.");
         }
         if (groups.size() == 1) {
             return streams.apply(groups.get(0), after);

@@ -35,8 +35,8 @@ public record ReadToken(long index, List<Long> others, List<Integer> histories)
             throw new IllegalArgumentException(
                     "Invalid read token " + text(index, others, histories) + ": a log index must not be negative");
         } else if (!histories.isEmpty() && histories.size() != 1 + others.size()) {
-            throw new IllegalArgumentException(
-                    "Token " + text(index, others, histories) + " does not have one history for each index");
+            throw new IllegalArgumentException("Invalid read token " + text(index, others, histories)
+                    + ": it must have one history id for each log index");
         }
         histories.forEach(Lineage::requireId);
     }

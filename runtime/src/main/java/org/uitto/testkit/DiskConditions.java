@@ -19,11 +19,14 @@ public record DiskConditions(long minSyncNanos, long maxSyncNanos, double hiccup
 
     public DiskConditions {
         if (minSyncNanos < 0 || maxSyncNanos < minSyncNanos || hiccupNanos < 0) {
-            throw new IllegalArgumentException("A sync cannot take " + minSyncNanos + " to " + maxSyncNanos
-                    + " ns, or up to " + hiccupNanos + " ns longer");
+            throw new IllegalArgumentException("Invalid fsync times: minimum " + minSyncNanos + " ns, maximum "
+                    + maxSyncNanos + " ns, extra delay " + hiccupNanos
+                    + " ns. None may be negative, and the minimum must not exceed the maximum");
         }
         if (!(hiccup >= 0 && hiccup <= 1) || !(failure >= 0 && failure <= 1)) {
-            throw new IllegalArgumentException("Probabilities are 0 to 1, not " + hiccup + " and " + failure);
+            throw new IllegalArgumentException(
+                    "The probabilities of a slow and of a failed fsync must be from 0 to 1, not " + hiccup + " and "
+                            + failure);
         }
     }
 

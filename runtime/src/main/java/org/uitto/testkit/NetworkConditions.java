@@ -22,8 +22,9 @@ public record NetworkConditions(
 
     public NetworkConditions {
         if (minDelayNanos < 0 || maxDelayNanos < minDelayNanos || slowDelayNanos < 0) {
-            throw new IllegalArgumentException("A message cannot take " + minDelayNanos + " to " + maxDelayNanos
-                    + " ns, or up to " + slowDelayNanos + " ns longer");
+            throw new IllegalArgumentException("Invalid message delays: minimum " + minDelayNanos + " ns, maximum "
+                    + maxDelayNanos + " ns, extra delay " + slowDelayNanos
+                    + " ns. None may be negative, and the minimum must not exceed the maximum");
         }
         requireProbability("loss", loss);
         requireProbability("duplication", duplication);
@@ -71,7 +72,7 @@ public record NetworkConditions(
 
     private static void requireProbability(String name, double value) {
         if (!(value >= 0 && value <= 1)) {
-            throw new IllegalArgumentException("The probability of " + name + " is 0 to 1, not " + value);
+            throw new IllegalArgumentException("The probability of " + name + " must be from 0 to 1, not " + value);
         }
     }
 }

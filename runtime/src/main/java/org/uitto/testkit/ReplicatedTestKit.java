@@ -156,7 +156,8 @@ public final class ReplicatedTestKit<Command, Event, State> {
     /** Sets the range of seeds, inclusive. */
     public ReplicatedTestKit<Command, Event, State> seeds(long first, long last) {
         if (last < first) {
-            throw new IllegalArgumentException("There are no seeds from " + first + " to " + last);
+            throw new IllegalArgumentException(
+                    "Invalid seed range " + first + " to " + last + ": the last seed must not be less than the first");
         }
         return new ReplicatedTestKit<>(settings, first, last, diagrams);
     }

@@ -58,7 +58,8 @@ public abstract class ScriptedRun<Command> {
         return nodes.stream()
                 .filter(node -> !node.equals(leader) && world.node(node).isUp())
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("No node but " + leader + " is up"));
+                .orElseThrow(
+                        () -> new AssertionError("No follower is running: only the leader, " + leader + ", is up"));
     }
 
     /**

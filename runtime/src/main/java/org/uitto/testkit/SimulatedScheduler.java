@@ -33,7 +33,8 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
     SimulatedScheduler(Config config, LoggingAdapter log, ThreadFactory threadFactory) {
         World booting = BOOTING.get();
         if (booting == null) {
-            throw new IllegalStateException("The simulated scheduler is for actor systems that World.boot starts");
+            throw new IllegalStateException(
+                    "The simulated scheduler can only be used in an actor system that World.boot starts");
         }
         this.world = booting;
         this.random = booting.random("platform");

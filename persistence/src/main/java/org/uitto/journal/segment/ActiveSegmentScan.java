@@ -49,8 +49,8 @@ final class ActiveSegmentScan {
                     checkpoint.get().end() > segment.end
                             ? "no complete record is there, but everything up to offset "
                                     + checkpoint.get().end() + " was acknowledged"
-                            : "other records were acknowledged up to offset "
-                                    + checkpoint.get().end());
+                            : "the records up to offset " + checkpoint.get().end()
+                                    + " differ from those that were acknowledged");
         }
         try {
             new SegmentTail(directory, file, number).truncate(segment.end, scanner.group(), checkpoint, warnings);

@@ -115,7 +115,7 @@ final class SealedSegmentVerifier {
             journal.findings.add(JournalFinding.damage(name, bytes.from(), range, what));
         }
         if (ranges.isEmpty()) {
-            journal.report(Severity.DAMAGE, name, bytes.from(), what + "; there were no events");
+            journal.report(Severity.DAMAGE, name, bytes.from(), what + "; no events are affected");
         }
         journal.lost.addAll(ranges);
         for (SegmentSlice slice : index.get().segment.slices) {

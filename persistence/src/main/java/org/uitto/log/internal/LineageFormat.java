@@ -101,7 +101,8 @@ public final class LineageFormat {
                         bytes.getLong()));
             }
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("A lineage cannot have " + array.length + " bytes", e);
+            throw new IllegalArgumentException(
+                    "The serialized list of a group's histories is truncated after " + array.length + " bytes", e);
         }
         return new Lineage(histories);
     }

@@ -13,7 +13,7 @@ import org.uitto.log.StorageId;
 public record NodeIncarnation(StorageId storage, long incarnation, int nonce) {
     public NodeIncarnation {
         if (incarnation < 1) {
-            throw new IllegalArgumentException("The first incarnation is 1, not " + incarnation);
+            throw new IllegalArgumentException("The incarnation number must be at least 1, not " + incarnation);
         }
     }
 

@@ -197,8 +197,8 @@ public final class LogRegistrar implements KryoRegistrar {
             StorageId own = LogLayout.readStorage(input);
             int admission = input.readByte();
             if (admission < 0 || admission >= ADMISSIONS.size()) {
-                throw new KryoException("Unknown storage admission " + admission
-                        + ". A newer version of Uitto wrote it: update this node.");
+                throw new KryoException("The log's record of whether this node may vote has the unknown status code "
+                        + admission + ". A newer version of Uitto wrote it: update this node.");
             }
             SortedMap<NodeId, StorageId> peers = new TreeMap<>();
             for (int left = readLimits.readCount(input, MIN_PEER_BYTES); left > 0; left--) {

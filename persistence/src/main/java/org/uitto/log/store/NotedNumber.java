@@ -42,7 +42,7 @@ public record NotedNumber(long value, int note) {
         int next;
         do {
             if (taken == MAX_BYTES) {
-                throw new KryoException("A number takes at most " + MAX_BYTES + " bytes");
+                throw new KryoException("Invalid variable-length number: it is longer than " + MAX_BYTES + " bytes");
             }
             next = input.readByte();
             value |= (long) (next & BITS) << (taken * BITS_PER_BYTE);

@@ -125,7 +125,13 @@ final class SnapshotReader {
             byte @Nullable [] found,
             @Nullable Throwable failure) {
         if (found == null || begin >= found.length) {
-            setup.log().apply(LOG).warn("Part {} of {} cannot be read for sending.", part, snapshot.info(), failure);
+            setup.log()
+                    .apply(LOG)
+                    .warn(
+                            "Cannot read part {} of {} from the snapshot store, so it cannot be sent to the node that requested it.",
+                            part,
+                            snapshot.info(),
+                            failure);
             return ByteString.emptyByteString();
         }
         return ByteString.fromArrayUnsafe(found, begin, Math.min(found.length - begin, maxBytes));

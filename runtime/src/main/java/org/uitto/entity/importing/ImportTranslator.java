@@ -52,8 +52,8 @@ final class ImportTranslator {
     /** Returns the state that a stored snapshot becomes. */
     Object state(Object snapshot) {
         if (plan.translation != null && plan.snapshotTranslation == null) {
-            throw new EntitySkippedException("It needs its snapshot, but only events are translated. Pass a function to"
-                    + " translatingSnapshots; it may return the state unchanged.");
+            throw new EntitySkippedException(
+                    "This entity can only be imported with its snapshot, but only events are translated. Pass a function to translatingSnapshots; it may return the state unchanged.");
         }
         Object state = plan.snapshotAdapter == null ? snapshot : plan.snapshotAdapter.apply(snapshot);
         if (plan.snapshotTranslation != null) {

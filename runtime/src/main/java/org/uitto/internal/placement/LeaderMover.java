@@ -110,7 +110,7 @@ public final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
     }
 
     private Behavior<Input> onTransferCompleted(TransferCompleted completed) {
-        getContext().getLog().debug("Leadership transfer completed with {}", completed.outcome());
+        getContext().getLog().debug("Leadership transfer finished with outcome {}", completed.outcome());
         return this;
     }
 }

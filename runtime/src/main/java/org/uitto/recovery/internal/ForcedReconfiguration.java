@@ -171,7 +171,8 @@ final class ForcedReconfiguration {
     /** Returns the identity of the group that the data belongs to. */
     GroupIdentity requireIdentity() {
         return identity()
-                .orElseThrow(() -> new IllegalStateException("The group has no identity: it was never recovered"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "The stored data has no group identity, because no forced recovery has assigned one"));
     }
 
     /**

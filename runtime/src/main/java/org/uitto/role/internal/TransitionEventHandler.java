@@ -74,9 +74,7 @@ final class TransitionEventHandler implements Consequence.Handler {
         node.dropPendingMessages();
         node.logger()
                 .error(
-                        "Node {} has lost data of group {}: it lacks what the other members"
-                                + " know it had. Was its disk restored from an old copy? The node does not vote until a"
-                                + " leader has readmitted it, as storage {}; no action is needed.",
+                        "Node {} has lost data of group {}: the other members know of data that it stored and no longer has. Was its disk restored from an old copy? The node does not vote until a leader has readmitted it, as storage {}; no action is needed.",
                         setup.self(),
                         setup.group(),
                         node.storages().record().own());

@@ -25,8 +25,8 @@ record CollectionElementCodec(CollectionSizeCodec limits) {
             written++;
         }
         if (written != count) {
-            throw new KryoException("A collection of " + count + " elements had " + written
-                    + " while it was written. Messages must not change once they are sent.");
+            throw new KryoException("A collection changed its size from " + count + " to " + written
+                    + " elements while it was being serialized. Messages must not change once they are sent.");
         }
     }
 

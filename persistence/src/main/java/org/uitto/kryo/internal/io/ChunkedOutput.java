@@ -40,7 +40,8 @@ public final class ChunkedOutput extends Output {
         finishChunk();
         long left = maxBytes - total;
         if (required > left) {
-            throw new KryoBufferOverflowException(total + required + " bytes are more than " + maxBytes + ".");
+            throw new KryoBufferOverflowException("The serialized value needs at least " + (total + required)
+                    + " bytes, which exceeds the limit of " + maxBytes + ".");
         }
         capacity = (int) Math.min(left, Math.max(required, Math.min(2 * capacity, MAX_CHUNK_BYTES)));
         buffer = new byte[capacity];

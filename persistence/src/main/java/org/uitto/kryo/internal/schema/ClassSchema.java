@@ -65,7 +65,8 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
     private static List<FieldSchema> readParts(Input input) {
         int count = input.readVarInt(true);
         if (count < 0 || count > input.limit() - input.position()) {
-            throw new KryoException("Invalid schema: a class cannot have " + count + " components here.");
+            throw new KryoException("Invalid schema: a class declares " + count
+                    + " components, which the remaining bytes cannot hold.");
         }
         List<FieldSchema> parts = new ArrayList<>();
         for (int i = 0; i < count; i++) {

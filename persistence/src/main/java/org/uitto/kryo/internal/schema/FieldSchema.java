@@ -69,7 +69,8 @@ public record FieldSchema(String name, List<String> formerNames, RecordField.Kin
     static List<String> readNames(Input input) {
         int count = input.readVarInt(true);
         if (count < 0 || count > input.limit() - input.position()) {
-            throw new KryoException("Invalid schema: a list cannot have " + count + " names here.");
+            throw new KryoException(
+                    "Invalid schema: a list declares " + count + " names, which the remaining bytes cannot hold.");
         }
         List<String> names = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -116,7 +116,8 @@ record TypeSignature(int id, List<TypeSignature> arguments) {
         int id = input.readVarInt(true);
         int count = input.readVarInt(true);
         if (id < 0 || count < 0 || count > input.limit() - input.position() || (count > 0 && depth == 0)) {
-            throw new KryoException("Invalid schema: a type cannot have " + count + " arguments here.");
+            throw new KryoException("Invalid schema: the signature of type id " + id + " with " + count
+                    + " type arguments is corrupt or nested too deeply.");
         }
         List<TypeSignature> arguments = new ArrayList<>();
         for (int i = 0; i < count; i++) {

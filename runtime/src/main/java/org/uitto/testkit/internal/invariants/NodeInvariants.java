@@ -120,17 +120,21 @@ public final class NodeInvariants implements NodeObserver {
         }
         sink.require(
                 initial.commitIndex() >= recovered.base().index(),
-                "A node started with a commit index below its snapshot",
+                "A node starts with a commit index at or above its snapshot",
                 node,
                 recovered.base(),
                 initial);
         sink.require(
-                initial.current().term() >= durable.term(), "A durable term was forgotten", node, durable, initial);
+                initial.current().term() >= durable.term(),
+                "A durable term survives a restart",
+                node,
+                durable,
+                initial);
         sink.require(
                 initial.current().term() > durable.term()
                         || durable.votedFor().isEmpty()
                         || durable.equals(initial.current()),
-                "A durable vote was forgotten",
+                "A durable vote survives a restart",
                 node,
                 durable,
                 initial);

@@ -137,7 +137,7 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
                             .withFallback(system.settings().config()),
                     BackupChain.endingWith(backup));
         } catch (IOException e) {
-            throw new AssertionError("A backup can be restored: " + e.getMessage(), e);
+            throw new AssertionError("Failed to restore a backup: " + e.getMessage(), e);
         }
     }
 

@@ -53,7 +53,7 @@ final class OperatorInvariants {
     /** Fails the run unless {@code holds}. */
     void require(boolean holds, String invariant, Supplier<String> details) {
         if (!holds) {
-            world.fail(new AssertionError(invariant + ": " + details.get()));
+            world.fail(new AssertionError("Violated invariant \"" + invariant + "\": " + details.get()));
         }
     }
 

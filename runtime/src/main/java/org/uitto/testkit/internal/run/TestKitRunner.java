@@ -73,8 +73,8 @@ public final class TestKitRunner<Command, Event, State> {
     private RunPlan plan(long seed) {
         if (settings.nodeCount() < 3 && settings.faults().spareNodes() > 0) {
             throw new IllegalStateException(
-                    "The replicas of " + settings.name() + " can't move if it starts on " + settings.nodeCount()
-                            + " nodes: balancing gives each group three. Use nodes(3) or more, or leave out Kind.MOVE.");
+                    "Cannot simulate replica moves of " + settings.name() + " on " + settings.nodeCount()
+                            + " nodes: the balancer gives each group three replicas. Use nodes(3) or more, or leave out Kind.MOVE.");
         }
         return RunPlan.generate(
                 seed,

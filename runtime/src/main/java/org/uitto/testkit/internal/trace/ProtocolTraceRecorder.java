@@ -61,7 +61,7 @@ public final class ProtocolTraceRecorder {
 
     static List<TraceEvent> events(long seed, int maxEvents, InjectedBug bug) {
         if (maxEvents < ProtocolTraceRun.MIN_EVENTS || maxEvents > ProtocolTraceRun.MAX_EVENTS) {
-            throw new IllegalArgumentException("A trace has " + ProtocolTraceRun.MIN_EVENTS + " to "
+            throw new IllegalArgumentException("A trace must have " + ProtocolTraceRun.MIN_EVENTS + " to "
                     + ProtocolTraceRun.MAX_EVENTS + " events, not " + maxEvents);
         }
         return new ProtocolTraceRecorder(seed, maxEvents, bug).run();

@@ -78,7 +78,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Integer skip = skipped;
         if (skip != null && (skip < 0 || skip > MAX_SKIPPED)) {
             throw new ParameterException(
-                    spec.commandLine(), "--skip: from 0 to " + MAX_SKIPPED + ", not " + skip + ".");
+                    spec.commandLine(), "--skip must be from 0 to " + MAX_SKIPPED + ", not " + skip + ".");
         }
         Map<String, Set<String>> named = new TreeMap<>();
         members.forEach((name, nodes) -> named.put(name, new TreeSet<>(List.of(nodes.split(",", -1)))));

@@ -54,8 +54,8 @@ public final class UpgradeCommand implements Callable<Integer> {
             ClusterView view = ClusterView.query(raft, cluster.timeout());
             UpgradePlan plan = UpgradePlan.of(view);
             if (view.groups().isEmpty()) {
-                printError("No node with a group responds at any of "
-                        + raft.operations().contacts() + ".");
+                printError("Found no group to upgrade: the nodes at "
+                        + raft.operations().contacts() + " do not respond, or host no group.");
                 return ExitCode.FAILED;
             } else if (plan.pending().isEmpty()) {
                 view.groups().forEach(group -> printJson(group, "done", UpgradePlan.agreedVersion(view, group), ""));

@@ -276,7 +276,7 @@ public final class BenchCommand implements Callable<Integer> {
         } else if (alternative.state < 0 || alternative.state > 8192) {
             throw invalid("--state must be from 1 to 8192.");
         } else if (alternative.state > 0 && inFlight.size() != 1) {
-            throw invalid("--state needs one number, such as --in-flight 64.");
+            throw invalid("--state requires a single value for --in-flight, such as --in-flight 64.");
         } else if (measureTime().toSeconds() < 1 || warmupTime().isNegative()) {
             throw invalid("--seconds must be 1 or more, and --warmup 0 or more.");
         } else if (beside != null && report == null) {

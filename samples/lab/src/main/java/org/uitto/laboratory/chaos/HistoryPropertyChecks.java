@@ -192,7 +192,8 @@ final class HistoryPropertyChecks {
                 expected = EtcdWatch.revision(event) + 1;
             }
             if (expected != last + 1) {
-                violations.add("watch " + i + " has ended with revision " + (expected - 1) + " of " + last);
+                violations.add(
+                        "watch " + i + " stopped at revision " + (expected - 1) + ", but the last revision is " + last);
             } else if (!seen.equals(watches.get(0))) {
                 violations.add("watch " + i + " received different changes than watch 0");
             }

@@ -24,10 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench-journal",
         description = {
-            "Compares a Pekko Persistence journal with the limit of its disk: a loop that writes one"
-                    + " event per writer, fsyncs, and repeats. One loop overwrites a preallocated file;"
-                    + " the other appends, and so retains its data.",
-            "The loops and the journal run in turn, under the same disk conditions; figures are medians of all rounds."
+            "Compares a Pekko Persistence journal with the limit of its disk, measured by two baselines that write one event per writer, fsync, and repeat. One baseline overwrites a preallocated file; the other appends to a file.",
+            "Each round measures the two baselines and then the journal, so that all see the same disk conditions. The results are medians of all rounds."
         })
 public final class JournalBenchCommand implements Callable<Integer> {
     @Spec
@@ -69,7 +67,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
     @Option(
             names = "--millis",
             defaultValue = "1500",
-            description = "The duration of one round, for each loop and for the journal. Default: ${DEFAULT-VALUE}.")
+            description = "How long each round measures each baseline and the journal. Default: ${DEFAULT-VALUE}.")
     private int millis = 1500;
 
     @Option(

@@ -90,7 +90,9 @@ final class PersistentWriterActor extends AbstractPersistentActor {
         switch (shape) {
             case PERSIST -> persist(event, stored -> durable(run, 1, startNanos));
             case PIPELINE -> persistAsync(event, stored -> durable(run, 1, startNanos));
-            case ENGINE -> throw new IllegalStateException("The engine has no actors");
+            case ENGINE ->
+                throw new IllegalStateException(
+                        "The write pattern \"engine\" does not use actors, so a writer actor cannot run it");
             case BATCH -> {
                 List<byte[]> batch = Collections.nCopies(count, event);
                 pending = count;

@@ -98,10 +98,12 @@ final class QueueRun implements AutoCloseable {
         long killedAtNanos = System.nanoTime();
         QueueChecker.JobId last = checker.lastAdded();
         long done = checker.done();
-        await("nothing was added after a kill", () -> checker.lastAdded().compareTo(last) > 0);
+        await(
+                "no job was added after the leader was killed",
+                () -> checker.lastAdded().compareTo(last) > 0);
         Duration took = Duration.ofNanos(System.nanoTime() - killedAtNanos);
         cluster.start(leader);
-        await("no job was completed after a kill", () -> checker.done() > done);
+        await("no job was completed after the leader was killed", () -> checker.done() > done);
         return took;
     }
 

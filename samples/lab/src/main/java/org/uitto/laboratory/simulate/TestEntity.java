@@ -158,7 +158,7 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
 
     private static void require(boolean holds, String guarantee, Event event, Pages pages) {
         if (!holds) {
-            throw new AssertionError(guarantee + ": " + event + " was applied to " + pages);
+            throw new AssertionError("Violated invariant \"" + guarantee + "\": " + event + " was applied to " + pages);
         }
     }
 }

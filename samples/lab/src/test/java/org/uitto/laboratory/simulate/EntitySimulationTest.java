@@ -78,7 +78,9 @@ class EntitySimulationTest {
         TestKitFailure failure =
                 assertThrows(TestKitFailure.class, () -> staleKit.seeds(1, 30).check(EntitySimulation.semantics()));
 
-        assertTrue(failure.what().startsWith("An entity has a single instance: "), failure::getMessage);
+        assertTrue(
+                failure.what().startsWith("Violated invariant \"An entity has a single instance\": "),
+                failure::getMessage);
         assertTrue(failure.story().text().contains("replicas have moved from [n"), failure::getMessage);
         assertTrue(failure.story().steps().size() < 100, failure::getMessage);
         TestKitFailure again = assertThrows(

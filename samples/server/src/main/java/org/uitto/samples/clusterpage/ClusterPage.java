@@ -114,7 +114,7 @@ public final class ClusterPage {
         return parameterOptional("group", group -> {
             if (group.orElse("").length() > MAX_GROUP_LENGTH) {
                 return complete(
-                        StatusCodes.BAD_REQUEST, "A group name has at most " + MAX_GROUP_LENGTH + " characters.");
+                        StatusCodes.BAD_REQUEST, "A group name must have at most " + MAX_GROUP_LENGTH + " characters.");
             } else if (sessions.get() >= MAX_SESSIONS) {
                 return complete(
                         StatusCodes.SERVICE_UNAVAILABLE,

@@ -118,7 +118,7 @@ final class DumpCommands {
                     ? RedisType.of(dump.at(1)).read(new Input(dump.shared(), 2, end - 2))
                     : new RdbDecoder(call).read(new DumpReader(dump.slice(0, end)));
             if (value.bytes() == 0 && !(value instanceof RedisString) && !(value instanceof Stream)) {
-                throw new IllegalArgumentException("A collection cannot be empty");
+                throw new IllegalArgumentException("The DUMP payload contains an empty collection, which is invalid");
             }
             return value;
         } catch (KryoException

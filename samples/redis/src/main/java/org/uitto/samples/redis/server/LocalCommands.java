@@ -39,7 +39,8 @@ final class LocalCommands {
     }
 
     private static Reply failOnKeyspace(CommandInvocation call) {
-        throw new IllegalStateException(call.arg(0) + " does not run on keys");
+        throw new IllegalStateException(
+                call.arg(0) + " is handled by the local server and cannot be run against the replicated keyspace");
     }
 
     /** See {@link CommandTable#addContainer}. */

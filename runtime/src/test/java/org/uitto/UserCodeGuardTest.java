@@ -22,7 +22,7 @@ class UserCodeGuardTest {
     private static final List<String> PACKAGES = List.of(
             "org.uitto.replicated", "org.uitto.entity", "org.uitto.kryo", "org.uitto.lease", "org.uitto.events");
 
-    private static final String REMEDY = "catch Throwable and pass it to UserFailures.contain in";
+    private static final String REMEDY = "catch Throwable and pass it to ApplicationExceptionPolicy.contain in";
 
     @ArchTest
     static void noCatchClauseListsErrors(JavaClasses classes) {

@@ -39,8 +39,8 @@ public final class CommandFlowGraphStage<In, Command, Reply> extends GraphStage<
     /** The number of timeout checks per timeout period. */
     private static final int TICKS = 8;
 
-    private final Inlet<In> in = Inlet.create("CommandStage.in");
-    private final Outlet<Reply> out = Outlet.create("CommandStage.out");
+    private final Inlet<In> in = Inlet.create("CommandFlowGraphStage.in");
+    private final Outlet<Reply> out = Outlet.create("CommandFlowGraphStage.out");
     private final FlowShape<In, Reply> shape = FlowShape.of(in, out);
 
     private final ActorRef<Object> proxy;

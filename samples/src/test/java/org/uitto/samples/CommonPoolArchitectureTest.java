@@ -64,7 +64,7 @@ class CommonPoolArchitectureTest {
         assertTrue(
                 uses.isEmpty(),
                 () ->
-                        "Pass an executor, or wrap the stage with Stages.of(system, stage). See docs/internals/mechanisms/threads.md.\n"
+                        "Pass an executor, or wrap the stage with CompletionStageConverter.of(system, stage). See docs/internals/mechanisms/threads.md.\n"
                                 + String.join("\n", uses));
     }
 

@@ -84,8 +84,9 @@ final class CommonPoolUses extends BasicInterpreter {
         if (name.matches(ALWAYS) || (needsExecutor && !takesExecutor)) {
             reportIf(true, at, call.name + " uses the common pool");
         } else if (usesStage) {
-            boolean isSafe =
-                    takesExecutor || WITHOUT_CALLBACK.contains(call.name) || call.owner.endsWith("/internal/Stages");
+            boolean isSafe = takesExecutor
+                    || WITHOUT_CALLBACK.contains(call.name)
+                    || call.owner.endsWith("/internal/CompletionStageConverter");
             reportIf(!isSafe, at, call.name + " is called with a stage from Pekko");
         }
 

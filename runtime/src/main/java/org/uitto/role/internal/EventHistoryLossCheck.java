@@ -31,6 +31,7 @@ import org.uitto.log.internal.LogView;
  */
 public final class EventHistoryLossCheck implements RoleObserver {
     private static final Logger LOG = LoggerFactory.getLogger(EventHistoryLossCheck.class);
+    private static final int CLEAN_ROUNDS = 3;
     private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -46,6 +47,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
     private final LongSupplier nanoClock;
     private final Executor executor;
     private @Nullable Move move;
+    private volatile long commitIndex;
 
     /** @param oldestKeptMillis returns the time before which events have expired, in milliseconds since 1970 */
     public EventHistoryLossCheck(
@@ -64,6 +66,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
     @Override
     public void onTransition(RoleState before, Transition transition, LogView log) {
         if (transition.next() instanceof RoleState.Leader) {
+            onCommitted(transition.next().commitIndex());
             log.configurationAt(Long.MAX_VALUE).ifPresent(present -> check(present, log.configurationIndex()));
         } else {
             cancel();
@@ -83,6 +86,10 @@ public final class EventHistoryLossCheck implements RoleObserver {
         }
     }
 
+    void onCommitted(long index) {
+        commitIndex = index;
+    }
+
     private void cancel() {
         if (move != null) {
             move.isCancelled = true;
@@ -95,7 +102,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
         return move != null && move.index == index && move.isComplete();
     }
 
-    /** One membership change. The log replicates the entries after {@code index}, its configuration. */
+    /** One membership change; {@code index} is that of its configuration. */
     private final class Move {
         final Configuration configuration;
         final long index;
@@ -143,7 +150,13 @@ public final class EventHistoryLossCheck implements RoleObserver {
         }
     }
 
-    /** Reads one node's history in order, and pauses where the node has yet to copy something. */
+    /**
+     * Reads one node's history in order, and pauses where the node has yet to copy something.
+     *
+     * <p>A node that is still copying lets its own log be compacted, so it may also lack events that were committed during
+     * the change. The scan therefore runs in rounds, each up to the commit index at its start, and is complete after
+     * {@link #CLEAN_ROUNDS} consecutive rounds without a pause.
+     */
     private final class Scan {
         private final Move change;
         private final NodeId node;
@@ -151,6 +164,9 @@ public final class EventHistoryLossCheck implements RoleObserver {
         /** The node has all events before this index that any voter has. */
         private volatile long nextIndex = 1;
 
+        private volatile long roundEndIndex;
+        private volatile int cleanRoundCount;
+        private volatile boolean hasPaused;
         private volatile boolean isRunning;
         private long resumeAtNanos = nanoClock.getAsLong();
         private long logAtNanos = resumeAtNanos + LOG_INTERVAL_NANOS;
@@ -158,10 +174,11 @@ public final class EventHistoryLossCheck implements RoleObserver {
         Scan(Move change, NodeId node) {
             this.change = change;
             this.node = node;
+            this.roundEndIndex = change.index;
         }
 
         boolean isComplete() {
-            return nextIndex >= change.index;
+            return cleanRoundCount >= CLEAN_ROUNDS;
         }
 
         void resume() {
@@ -173,7 +190,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
                         group,
                         node,
                         nextIndex,
-                        change.index);
+                        roundEndIndex);
             }
             if (!isRunning && now - resumeAtNanos >= 0) {
                 resumeAtNanos = now + RETRY_NANOS;
@@ -184,6 +201,11 @@ public final class EventHistoryLossCheck implements RoleObserver {
 
         private void step() {
             long from = nextIndex;
+            while (from >= roundEndIndex && !isComplete()) {
+                cleanRoundCount = hasPaused ? 0 : cleanRoundCount + 1;
+                hasPaused = false;
+                roundEndIndex = commitIndex;
+            }
             if (isComplete() || change.isCancelled) {
                 return;
             }
@@ -196,6 +218,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
                                     nextIndex = next;
                                     step();
                                 } else {
+                                    hasPaused = true;
                                     isRunning = false;
                                 }
                             },

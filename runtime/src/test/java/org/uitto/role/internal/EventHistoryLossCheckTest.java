@@ -28,6 +28,7 @@ class EventHistoryLossCheckTest {
     private final Map<String, LongPredicate> histories = new HashMap<>();
     private long oldestKeptMillis;
     private long nanos;
+    private long lastIndex = CHANGE_INDEX;
     private final EventHistoryLossCheck check =
             new EventHistoryLossCheck(new GroupId("g"), this::read, () -> oldestKeptMillis, () -> nanos, Runnable::run);
 
@@ -37,7 +38,7 @@ class EventHistoryLossCheckTest {
             return CompletableFuture.failedFuture(new TimeoutException(contact));
         }
         long index = from;
-        while (index < CHANGE_INDEX && !has.test(index)) {
+        while (index < lastIndex && !has.test(index)) {
             index++;
         }
         return CompletableFuture.completedFuture(new EventPage(index, index, index, ByteString.fromString("event")));
@@ -84,6 +85,18 @@ class EventHistoryLossCheckTest {
 
         histories.put("d", index -> index > 3);
         assertTrue(mayMove("abc", "abd"));
+    }
+
+    @Test
+    void waitsForEventsThatTheNewVoterCompactedWhileItWasCopying() {
+        lastIndex = CHANGE_INDEX + 20;
+        check.onCommitted(lastIndex);
+        histories.put("a", index -> true);
+        histories.put("d", index -> index <= CHANGE_INDEX || index > CHANGE_INDEX + 10);
+        assertFalse(mayMove("a", "d"));
+
+        histories.put("d", index -> true);
+        assertTrue(mayMove("a", "d"));
     }
 
     @Test

@@ -47,7 +47,7 @@ final class JournalWriter {
     /** Opens the journal. */
     @FunctionalInterface
     interface StoreOpener {
-        /** @param background runs the tasks that no write waits for */
+        /** Opens the store. {@code background} runs the tasks that no write waits for. */
         SegmentStore open(Executor background) throws IOException;
     }
 

@@ -34,7 +34,7 @@ public final class CommandTraceContexts {
         this.byPosition = byPosition;
     }
 
-    /** @param byPosition the contexts by the 0-based position of their command in the message */
+    /** Creates the contexts from a map by the 0-based position of their command in the message. */
     public static CommandTraceContexts of(Map<Integer, byte[]> byPosition) {
         return byPosition.isEmpty() ? NONE : new CommandTraceContexts(new TreeMap<>(byPosition));
     }

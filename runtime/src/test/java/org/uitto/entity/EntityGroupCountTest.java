@@ -109,7 +109,9 @@ class EntityGroupCountTest {
                 List.of(put(SECOND), new EntityCommand.Delete<Purse.Command>(SECOND, Rehearsal.asker()))) {
             var refusal = assertThrows(IllegalArgumentException.class, () -> two.handle(divided, command));
             assertTrue(
-                    String.valueOf(refusal.getMessage()).contains("\"bert\" of Purse is in entities2-Purse"),
+                    String.valueOf(refusal.getMessage())
+                            .contains(
+                                    "\"bert\" of Purse was addressed in the wrong group: it belongs to entities2-Purse"),
                     refusal::getMessage);
         }
         assertThrows(

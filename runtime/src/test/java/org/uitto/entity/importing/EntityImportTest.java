@@ -152,7 +152,7 @@ class EntityImportTest {
                         "Wallet|emptied",
                         "It has no events in the journal. To import its snapshot, name the old snapshot store with withSnapshotStore.",
                         "Wallet|spoilt",
-                        "Event 3 is a org.uitto.entity.importing.Wallet$Paid, and the event handler fails:"
+                        "Event 3 is a org.uitto.entity.importing.Wallet$Paid, and the event handler failed:"
                                 + " java.lang.IllegalStateException: Nothing was paid",
                         "Wallet|" + "a".repeat(1_001),
                         "java.lang.IllegalArgumentException: An entity id must have 1 to 1000 characters, not 1001"),
@@ -312,6 +312,6 @@ class EntityImportTest {
         ExecutionException failure =
                 assertThrows(ExecutionException.class, () -> joined(wallets().run()));
 
-        assertTrue(String.valueOf(failure.getCause()).contains("there is \"Purse|anna\""), failure::toString);
+        assertTrue(String.valueOf(failure.getCause()).contains("one example is \"Purse|anna\""), failure::toString);
     }
 }

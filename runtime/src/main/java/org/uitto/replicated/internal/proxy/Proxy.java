@@ -426,6 +426,9 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Behavior<Object> onSessionOpened(SessionOpened opened) {
         if (commands.onSessionOpened(opened.session())) {
+            if (history.isConfirmationOlderThan(now() - settings.suspectAfter().toNanos())) {
+                leaders.forget(); // Its address may now belong to a rebuilt group, which only a leader report reveals.
+            }
             scheduleFlush();
         }
         return this;

@@ -24,6 +24,7 @@ final class ProxyLineageSelector {
 
     private Lineage lineage = Lineage.UNKNOWN;
     private long confirmedAtNanos;
+    private boolean groupReportsLineage;
     private Optional<LeaderInfo> successor = Optional.empty();
     private boolean isConfirmedInGracePeriod;
     private int refusedId = Lineage.NO_ID;
@@ -75,6 +76,7 @@ final class ProxyLineageSelector {
     void confirm(LeaderInfo info, long nowNanos) {
         lineage = info.lineage().filter(Lineage::isKnown).orElse(lineage);
         confirmedAtNanos = nowNanos;
+        groupReportsLineage = info.lineage().isPresent();
         isConfirmedInGracePeriod = true;
         refusal = "";
     }
@@ -82,6 +84,11 @@ final class ProxyLineageSelector {
     /** Returns whether a leader of the followed history was reported at or after {@code nanos}. */
     boolean isConfirmedSince(long nanos) {
         return lineage.isKnown() && confirmedAtNanos - nanos >= 0;
+    }
+
+    /** Returns whether the last accepted leader report predates {@code nanos}; false for 0.2, which reports no lineage. */
+    boolean isConfirmationOlderThan(long nanos) {
+        return groupReportsLineage && confirmedAtNanos - nanos < 0;
     }
 
     /** Moves to the later history and returns the report of its leader, unless the followed history turned out to have a leader. */

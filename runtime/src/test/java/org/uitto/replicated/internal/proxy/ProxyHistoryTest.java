@@ -63,6 +63,21 @@ class ProxyHistoryTest {
     }
 
     @Test
+    void sendsNothingToARebuiltGroupWhoseLeaderHasTheSameAddressAndTerm() {
+        leads(1, "x", ORIGINAL);
+        harness.advance(Duration.ofSeconds(5));
+
+        CompletableFuture<String> reply = harness.say("word"); // The replica at x opens a session.
+        harness.advance(Duration.ofSeconds(2));
+        harness.assertAsked("x");
+        leads(1, "x", UNRELATED);
+        harness.advance(ProxyHarness.SETTINGS.giveUpAfter());
+
+        String message = String.valueOf(failure(NotLeader.class, reply).getMessage());
+        assertTrue(message.contains("at x is in history 444, which is unrelated to history 111"), message);
+    }
+
+    @Test
     void neverMovesToAnOlderHistoryWhateverItsTerm() {
         leads(2_001, "x", RESTORED_AGAIN);
         leads(5_000, "y", RESTORED);

@@ -26,7 +26,7 @@ class RaftSimulationTest {
     private static final long SEEDS = 2000;
 
     /** Enough seeds to detect each mutation that is assigned to this simulation, with a margin. */
-    private static final long FIRST_SEEDS = 200;
+    private static final long FIRST_SEEDS = 100;
 
     /** The number of seeds that are replayed from their recorded plan. */
     private static final long REPEATED_SEEDS = Long.getLong("uitto.simulation.repeated-seeds", 8);

@@ -42,7 +42,7 @@ class OperatorSimulationTest {
         assertTrue(OperatorSimulation.run(seed).operationCount() > 0);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void moreSeedsKeepTheInvariants() {
         assertEquals(allActions(), run(SHORT_SEEDS + 1, 100));

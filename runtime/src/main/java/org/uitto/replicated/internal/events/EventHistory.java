@@ -217,7 +217,11 @@ final class EventHistory {
         boolean isMissing = next.firstIndex() > retainedIndex + 1;
         isBehind = !isMissing && next.lastIndex() > retainedIndex && next.lastIndex() + 1 < ownNext.firstIndex();
         release();
-        storePage(next, isMissing);
+        if (older.isPresent() && !isMissing && next.events().isEmpty() && next.lastIndex() > retainedIndex) {
+            add(next.from(pagesEndIndex + 1)); // The own log lacks this range, so readers would otherwise see a gap.
+        } else {
+            storePage(next, isMissing);
+        }
     }
 
     private void storePage(EventPage page, boolean isMissing) {

@@ -344,4 +344,27 @@ class EventFeedTest {
             return null;
         });
     }
+
+    @Test
+    void aCopiedRangeWithoutEventsIsNoGap() {
+        baseIndex = 10;
+        ActorRef<EventFeed.Input> feed = feed("no-op", new EventPageSource() {
+            @Override
+            public CompletionStage<EventPage> from(long index) {
+                return others(index).from(index).thenApply(page -> index < 10 ? page.upTo(9) : page);
+            }
+
+            @Override
+            public CompletionStage<Long> committedIndex() {
+                throw new AssertionError("Not used.");
+            }
+        });
+
+        feed.tell(new Applied(11, 2, 10, Map.of()));
+
+        KIT.createTestProbe().awaitAssert(() -> {
+            assertEquals(events(1, 10), read(feed, 1, 10));
+            return null;
+        });
+    }
 }

@@ -339,7 +339,7 @@ class OperationsTest {
         CommandRun toUnknownNode = run("transfer", "counter", "nobody");
         assertEquals(1, toUnknownNode.exitCode());
         assertTrue(
-                toUnknownNode.err().startsWith(target + " still leads counter: nobody is not another member"),
+                toUnknownNode.err().startsWith(target + " still leads counter: nobody is not a member: the voters are"),
                 toUnknownNode.err());
     }
 

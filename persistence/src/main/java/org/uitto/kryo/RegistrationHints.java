@@ -28,7 +28,8 @@ final class RegistrationHints {
 
     String hintFor(Class<?> type) {
         if (!hasStableName(type)) {
-            return "An anonymous, local or lambda class cannot be registered: use a named class, preferably a record.";
+            return "An anonymous, local or lambda class cannot be registered, because other nodes could not read back its"
+                    + " values: use a named class, preferably a record.";
         } else if (Throwable.class.isAssignableFrom(type)) {
             return "An exception cannot be registered: put its content in the message instead, such as String.valueOf(exception), or a"
                     + " record of your own.";

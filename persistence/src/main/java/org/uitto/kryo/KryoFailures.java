@@ -24,13 +24,13 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints) {
                 return unregistered(unregistered.type(), unregistered.path(), cause);
             }
             if (e instanceof KryoBufferOverflowException) {
-                return unwritable(type, "it is larger than " + limits.describe("max-message-bytes"), cause);
+                return unwritable(type, "it is larger than " + limits.describeMaxMessageBytes(), cause);
             }
         }
         return unwritable(
                 type,
                 isTooDeep(cause)
-                        ? "it is nested deeper than " + limits.describe("max-depth")
+                        ? "it is nested deeper than " + limits.describeMaxDepth()
                                 + ". Does it contain a reference cycle? Messages must be trees"
                         : reason(cause),
                 cause);
@@ -67,7 +67,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints) {
         return new UnreadableBytesException(
                 "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id()
                         + ") could not be read, at byte " + position + ": "
-                        + (isTooDeep(cause) ? "nested deeper than " + limits.describe("max-depth") : reason(cause)),
+                        + (isTooDeep(cause) ? "nested deeper than " + limits.describeMaxDepth() : reason(cause)),
                 cause,
                 unknown(cause));
     }
@@ -106,7 +106,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints) {
         if (length > limits.maxMessageBytes() && !KeptRecord.class.isAssignableFrom(type.type())) {
             throw new UnreadableBytesException(
                     "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id() + ") are more than "
-                            + limits.describe("max-message-bytes") + ".",
+                            + limits.describeMaxMessageBytes() + ".",
                     null);
         }
     }

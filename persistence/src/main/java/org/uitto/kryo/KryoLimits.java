@@ -90,14 +90,14 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
         return CollectionSizeCodec.bytesLeft(input);
     }
 
-    /** Returns the setting and its value, for an error message. */
-    String describe(String name) {
-        int value = switch (name) {
-            case "max-message-bytes" -> maxMessageBytes;
-            case "max-collection-size" -> maxCollectionSize;
-            default -> maxDepth;
-        };
-        return PATH + "." + name + " = " + value;
+    /** Returns the size limit with its setting, for an error message. */
+    String describeMaxMessageBytes() {
+        return PATH + ".max-message-bytes = " + maxMessageBytes;
+    }
+
+    /** Returns the depth limit with its setting, for an error message. */
+    String describeMaxDepth() {
+        return PATH + ".max-depth = " + maxDepth;
     }
 
     private static void requirePositive(String name, int value) {

@@ -48,7 +48,7 @@ final class UnknownValueSkipper {
 
     private void skipObject(Kryo kryo, Input input, int depth) {
         if (depth == 0) {
-            throw new KryoException("A skipped value is nested deeper than " + limits.describe("max-depth"));
+            throw new KryoException("A skipped value is nested deeper than " + limits.describeMaxDepth());
         }
         int written = input.readVarInt(true);
         if (written == 0) {

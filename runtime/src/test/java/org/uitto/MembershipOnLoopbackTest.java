@@ -158,9 +158,9 @@ class MembershipOnLoopbackTest {
 
     @Test
     void refusesAnInvalidChangeWithTheReason() throws Exception {
-        MembershipOutcome nobody = change(MembershipChange.NONE.removing(D), TIMEOUT);
-        assertEquals(Result.REFUSED, nobody.result());
-        assertTrue(nobody.reason().startsWith("[d] are not members of the group"), nobody.reason());
+        MembershipOutcome nonMember = change(MembershipChange.NONE.removing(D), TIMEOUT);
+        assertEquals(Result.REFUSED, nonMember.result());
+        assertTrue(nonMember.reason().startsWith("[d] are not members of the group"), nonMember.reason());
 
         MembershipOutcome all =
                 change(MembershipChange.NONE.removing(A).removing(B).removing(C), TIMEOUT);

@@ -34,7 +34,7 @@ final class EventLoop {
 
     static final String THREAD_SUFFIX = "-event-loop";
 
-    private static final Thread NO_THREAD = new Thread(() -> {}, "nobody");
+    private static final Thread NO_THREAD = new Thread(() -> {}, "none");
     private static final Runnable NO_OP = EventLoop::noOp;
 
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

@@ -44,7 +44,7 @@ public final class MetricsRoute {
     private static final ContentType TYPE = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
     private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[?[0-9a-fA-F.]*:[0-9a-fA-F:.]*]?");
 
-    /** How long the first scrape waits for the groups' meters. */
+    /** The time for which the first scrape waits for the groups' meters. */
     private static final long FIRST_SCRAPE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ActorSystem<?> system;

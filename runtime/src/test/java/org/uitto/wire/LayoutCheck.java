@@ -15,6 +15,7 @@ import org.uitto.kryo.KryoSerializationException;
 /** Checks a serializer against golden bytes, every truncation of them, and random corruption. */
 public final class LayoutCheck {
     private static final int MUTATIONS = 20_000;
+    private static final int WARM_UP_MUTATIONS = 2_000;
     private static final long ALLOWED_BYTES = 256 * 1024;
 
     private final KryoCodec codec;
@@ -45,16 +46,10 @@ public final class LayoutCheck {
     /** Asserts that corrupt bytes of {@code value} give an error or a value, with bounded allocation. */
     public void mutations(Object value, long seed) throws KryoSerializationException {
         byte[] bytes = codec.toBytes(value);
+        warmUp(value, bytes, new SplittableRandom(~seed));
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < MUTATIONS; i++) {
-            byte[] damaged = bytes.clone();
-            int changes = 1 + random.nextInt(3);
-            for (int change = 0; change < changes; change++) {
-                int at = random.nextInt(damaged.length);
-                damaged[at] = random.nextBoolean()
-                        ? (byte) (damaged[at] ^ 1 << random.nextInt(8))
-                        : (byte) random.nextInt(256);
-            }
+            byte[] damaged = corrupt(bytes, random);
             long before = threads.getCurrentThreadAllocatedBytes();
             isRefused(value, damaged);
             long allocatedBytes = threads.getCurrentThreadAllocatedBytes() - before;
@@ -63,6 +58,24 @@ public final class LayoutCheck {
                     () -> allocatedBytes + " bytes allocated for "
                             + HexFormat.of().formatHex(damaged));
         }
+    }
+
+    /** Loads the classes of the error paths with other inputs, because class loading counts as allocation too. */
+    private void warmUp(Object value, byte[] bytes, SplittableRandom random) throws KryoSerializationException {
+        for (int i = 0; i < WARM_UP_MUTATIONS; i++) {
+            isRefused(value, corrupt(bytes, random));
+        }
+    }
+
+    private static byte[] corrupt(byte[] bytes, SplittableRandom random) {
+        byte[] damaged = bytes.clone();
+        int changes = 1 + random.nextInt(3);
+        for (int change = 0; change < changes; change++) {
+            int at = random.nextInt(damaged.length);
+            damaged[at] =
+                    random.nextBoolean() ? (byte) (damaged[at] ^ 1 << random.nextInt(8)) : (byte) random.nextInt(256);
+        }
+        return damaged;
     }
 
     private boolean isRefused(Object value, byte[] bytes) throws KryoSerializationException {

@@ -168,6 +168,11 @@
         <version>${pekko-projection.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
+        <version>${pekko-projection.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>

@@ -45,6 +45,12 @@
       <artifactId>pekko-remote_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- For the read journal only. -->
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

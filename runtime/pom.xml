@@ -37,19 +37,19 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- For org.uitto.lease alone; whoever uses a lease has it from Pekko Cluster. -->
+      <!-- For leases only. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-coordination_${scala.binary}</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- For org.uitto.projection alone; whoever uses that has it from Pekko Projections. -->
+      <!-- For org.uitto.projection only. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-projection-core_${scala.binary}</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- For org.uitto.entity.importing alone; whoever uses that has it with the journal from which entities are brought. -->
+      <!-- For the read journal and for importing entities only. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
       <optional>true</optional>
@@ -61,13 +61,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- For org.uitto.metrics alone; whoever uses that has it with a registry of meters. -->
+      <!-- For org.uitto.metrics only. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- For org.uitto.tracing alone; whoever uses that has it with an SDK or an agent. -->
+      <!-- For org.uitto.tracing only. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
       <optional>true</optional>
@@ -98,6 +98,16 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_${scala.binary}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -6,6 +6,9 @@ import org.apache.pekko.annotation.InternalApi;
 /** A notice from a {@link HistoryStore} to its owner. */
 @InternalApi
 public sealed interface HistoryNotice extends NoSerializationVerificationNeeded {
+    /** Returns the last index of the stored pages; 0 if there are none. */
+    long lastIndex();
+
     /**
      * The store is ready to add pages.
      *

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -55,13 +56,16 @@ public final class HistoryStore extends AbstractPersistentActor {
     public record Find(long index, CompletableFuture<Optional<EventPage>> found)
             implements NoSerializationVerificationNeeded {}
 
+    /** Deletes all pages. The reply is {@link Opened}; no other write may be in flight. */
+    public record Clear() implements NoSerializationVerificationNeeded {}
+
     /** The last page was read. */
     private record LastPageRead(Optional<EventPage> page) implements NoSerializationVerificationNeeded {}
 
     private record DeleteBefore(long sequenceNr) implements NoSerializationVerificationNeeded {}
 
     private final HistorySetup setup;
-    private final ActorRef<? super HistoryNotice> owner;
+    private final Consumer<HistoryNotice> owner;
     private final org.apache.pekko.actor.ActorRef search;
     /** Page times must not decrease, so that expired pages can be found by binary search. */
     private long lastTimeMillis;
@@ -69,7 +73,7 @@ public final class HistoryStore extends AbstractPersistentActor {
     private long checkedMillis;
     private long deletedTo;
 
-    private HistoryStore(HistorySetup setup, ActorRef<? super HistoryNotice> owner) {
+    private HistoryStore(HistorySetup setup, Consumer<HistoryNotice> owner) {
         this.setup = setup;
         this.owner = owner;
         this.search = getContext()
@@ -82,8 +86,19 @@ public final class HistoryStore extends AbstractPersistentActor {
         return "uitto/" + group + "/events/" + node;
     }
 
+    /** Returns the persistence id of the pages that wait to be appended to the store {@code persistenceId}. It also ends with the node id. */
+    public static String pendingPersistenceId(String persistenceId) {
+        int node = persistenceId.lastIndexOf('/') + 1;
+        return persistenceId.substring(0, node) + "pending/" + persistenceId.substring(node);
+    }
+
     /** Returns the props of a store that reports to {@code owner}. */
     public static Props props(HistorySetup setup, ActorRef<? super HistoryNotice> owner) {
+        return notifying(setup, owner::tell);
+    }
+
+    /** Returns the props of a store that passes its notices to {@code owner}, on the store's thread. */
+    public static Props notifying(HistorySetup setup, Consumer<HistoryNotice> owner) {
         return Props.create(HistoryStore.class, () -> new HistoryStore(setup, owner));
     }
 
@@ -141,6 +156,7 @@ public final class HistoryStore extends AbstractPersistentActor {
                 .match(
                         Find.class,
                         request -> search.tell(new JournalEventPageFinder.From(lastSequenceNr(), request), getSelf()))
+                .match(Clear.class, request -> clear())
                 .match(DeleteBefore.class, this::delete)
                 .match(DeleteMessagesSuccess.class, deleted -> {}) // Nothing waits for it.
                 .match(DeleteMessagesFailure.class, this::onDeleteFailure)
@@ -149,7 +165,7 @@ public final class HistoryStore extends AbstractPersistentActor {
 
     private void onOpened(LastPageRead last) {
         lastTimeMillis = last.page().map(EventPage::timeMillis).orElse(0L);
-        owner.tell(new Opened(last.page().map(EventPage::lastIndex).orElse(0L)));
+        owner.accept(new Opened(last.page().map(EventPage::lastIndex).orElse(0L)));
         setup.keep().ifPresent(this::deleteExpired);
     }
 
@@ -160,9 +176,15 @@ public final class HistoryStore extends AbstractPersistentActor {
         EventPage page = wasAhead ? request.page() : request.page().notBefore(lastTimeMillis);
         lastTimeMillis = page.timeMillis();
         persistAsync(page.toBytes(), written -> {
-            owner.tell(new Added(page.lastIndex()));
+            owner.accept(new Added(page.lastIndex()));
             setup.keep().ifPresent(this::deleteExpired);
         });
+    }
+
+    /** The reply does not wait for the deletion: pages that survive a crash are deleted again. */
+    private void clear() {
+        delete(new DeleteBefore(lastSequenceNr() + 1));
+        owner.accept(new Opened(0));
     }
 
     /** Deletes expired pages, at intervals. The last page is kept because it records the last index. */

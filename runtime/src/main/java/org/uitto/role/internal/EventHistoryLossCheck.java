@@ -75,8 +75,10 @@ public final class EventHistoryLossCheck implements RoleObserver {
 
     /** Starts or resumes the check for the newest configuration, if that removes voters. */
     void check(Configuration present, long index) {
-        if (move != null && move.index != index) {
+        if (move != null && !move.configuration.equals(present)) {
             cancel();
+        } else if (move != null) {
+            move.index = index; // Once the entry is compacted, the log reports the index of each new snapshot instead.
         }
         if (move == null && !present.target().isEmpty() && !present.target().containsAll(present.voters())) {
             move = new Move(present, index);
@@ -105,7 +107,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
     /** One membership change; {@code index} is that of its configuration. */
     private final class Move {
         final Configuration configuration;
-        final long index;
+        long index;
         final boolean hasNewVoters;
         final List<Scan> scans = new ArrayList<>();
         volatile boolean isCancelled;

@@ -100,6 +100,21 @@ class EventHistoryLossCheckTest {
     }
 
     @Test
+    void aCompactionDoesNotRestartTheCheck() {
+        Configuration move = Configuration.of(members("a"))
+                .withLearners(members("d"))
+                .towards(members("d").keySet());
+        histories.put("a", index -> true);
+        histories.put("d", index -> true);
+        check.check(move, CHANGE_INDEX);
+        histories.clear();
+
+        check.check(move, CHANGE_INDEX + 5);
+
+        assertTrue(check.isCopied(CHANGE_INDEX + 5));
+    }
+
+    @Test
     void doesNotWaitForExpiredEvents() {
         histories.put("a", index -> true);
         histories.put("d", index -> index >= 8);

@@ -4,19 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
-import org.uitto.history.HistoryNotice;
-import org.uitto.history.HistoryNotice.Added;
-import org.uitto.history.HistoryNotice.Opened;
 import org.uitto.history.HistoryStore;
 import org.uitto.history.HistoryStore.HistorySetup;
 import org.uitto.replicated.internal.events.EventFeed.AwaitRetained;
@@ -24,23 +16,21 @@ import org.uitto.replicated.internal.events.EventFeed.HistoryTask;
 import org.uitto.replicated.internal.events.EventFeed.Input;
 
 /**
- * Copies committed events from the log to a {@link HistoryStore}, page by page, and delays log compaction until they
- * are copied. Events that were compacted while this replica was absent are fetched from other replicas. Runs entirely
+ * Copies committed events from the log to a {@link HistoryStore}, page by page, and delays log compaction until they are copied. Runs entirely
  * inside {@link EventFeed}.
+ *
+ * <p>A store keeps its pages in log order. While the main store lacks older events, because they were compacted while this replica was absent,
+ * new pages therefore go to a pending store, from which the {@link HistoryBackfill} moves them later. So a replica never compacts events that it
+ * has not stored, even if a majority is catching up at the same time, and compaction never waits for another node.
  */
 final class EventHistory {
-    private static final Duration REOPEN_DELAY = Duration.ofSeconds(5);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
-
-    /** A new member first knows only the members of its snapshot, which may have been replaced by nodes without events. */
-    private static final int GAP_CONFIRMATIONS = 10;
-
     /**
      * The time for which events accumulate in the log before they are copied. Copying them one by one would take several times
      * the space, because each page includes its schemas.
      */
     private static final Duration COPY_DELAY = Duration.ofMinutes(1);
+
+    private static final Duration LOG_RETRY_DELAY = Duration.ofMillis(100);
 
     /** Reads pages from the log. */
     interface Log {
@@ -51,33 +41,19 @@ final class EventHistory {
         void read(long index, Consumer<EventPage> reader);
     }
 
-    private final ActorContext<Input> context;
     private final TimerScheduler<Input> timers;
-    private final EventRetention retention;
-    private final LongSupplier clock;
     private final Log log;
-    private final ActorRef<HistoryNotice> notices;
+    private final StoredPages main;
+    private final StoredPages pending;
+    private final HistoryBackfill backfill;
     private final List<AwaitRetained> awaited = new ArrayList<>();
-    private org.apache.pekko.actor.@Nullable ActorRef store;
 
     private long appliedIndex;
 
     /** The index up to which events are due for copying. */
     private long dueIndex;
 
-    /** The index up to which all events are durable in the store. */
-    private long retainedIndex;
-
-    /** The last index of the last page in the store. There are no events between it and {@link #retainedIndex}. */
-    private long pagesEndIndex;
-
-    private boolean isBusy = true; // Until the store is open.
-    private int generation; // Results that were requested before the store was reopened are discarded.
-
-    /** Whether other replicas have the next events, and this replica's log does not. */
-    private boolean isBehind;
-
-    private int gapReportCount;
+    private boolean isReadingLog;
 
     EventHistory(
             ActorContext<Input> context,
@@ -85,56 +61,15 @@ final class EventHistory {
             EventRetention retention,
             LongSupplier clock,
             Log log) {
-        this.context = context;
+        String id = retention.persistenceId();
         this.timers = timers;
-        this.retention = retention;
-        this.clock = clock;
         this.log = log;
-        this.notices = context.messageAdapter(HistoryNotice.class, notice -> new HistoryTask(() -> onNotice(notice)));
-        open();
-    }
-
-    private void open() {
-        HistorySetup setup = new HistorySetup(retention.persistenceId(), retention.keep(), clock);
-        org.apache.pekko.actor.ActorRef opened = Adapter.actorOf(context, HistoryStore.props(setup, notices));
-        context.watchWith(Adapter.toTyped(opened), new HistoryTask(this::onStoreTerminated));
-        store = opened;
-        generation++;
-    }
-
-    private <T> Consumer<T> unlessReopened(Consumer<T> reader) {
-        int requestedIn = generation;
-        return result -> {
-            if (requestedIn == generation) {
-                reader.accept(result);
-            }
-        };
-    }
-
-    /** Compaction must not wait for a failed journal. Events that are lost here can be fetched from other replicas. */
-    private void onStoreTerminated() {
-        context.getLog()
-                .error(
-                        "Event retention for {} is interrupted because its journal failed. Retrying in {} s.",
-                        retention.persistenceId(),
-                        REOPEN_DELAY.toSeconds());
-        store = null;
-        isBusy = true;
-        awaited.forEach(each -> each.done().complete(null));
-        awaited.clear();
-        timers.startSingleTimer("open", new HistoryTask(this::open), REOPEN_DELAY);
-    }
-
-    private void onNotice(HistoryNotice notice) {
-        if (notice instanceof Opened opened) {
-            pagesEndIndex = opened.lastIndex();
-        } else if (notice instanceof Added added) {
-            pagesEndIndex = added.lastIndex();
-        }
-        retainedIndex = pagesEndIndex;
-        isBusy = false;
-        release();
-        copyNext();
+        this.main = new StoredPages(context, new HistorySetup(id, retention.keep(), clock), this::resume);
+        this.pending = new StoredPages(
+                context,
+                new HistorySetup(HistoryStore.pendingPersistenceId(id), retention.keep(), clock),
+                this::resume);
+        this.backfill = new HistoryBackfill(context, retention, main, pending);
     }
 
     /**
@@ -155,118 +90,61 @@ final class EventHistory {
 
     private void onCopyDue() {
         dueIndex = appliedIndex;
-        copyNext();
+        resume();
     }
 
     /** Completes {@code request} once the log up to its index is no longer needed. */
     void await(AwaitRetained request) {
         awaited.add(request);
-        release();
-        copyNext();
+        resume();
     }
 
-    private void release() {
-        awaited.removeIf(each -> {
-            boolean isRetained = store == null || isBehind || each.index() <= pagesEndIndex;
-            return isRetained && each.done().complete(null);
-        });
+    /** Returns the index up to which the log is copied. */
+    private long retainedIndex() {
+        return Math.max(main.lastIndex(), pending.lastIndex());
     }
 
-    private void copyNext() {
-        if (isBusy) {
-            return;
-        } else if (retainedIndex < (awaited.isEmpty() ? dueIndex : appliedIndex)) {
-            isBusy = true;
-            log.read(retainedIndex + 1, unlessReopened(this::onPage));
-        } else if (!awaited.isEmpty()
-                && pagesEndIndex < retainedIndex) { // An empty page records that this range has no gap.
-            add(new EventPage(
-                    pagesEndIndex + 1, retainedIndex, 0, EventPage.empty(1).events()));
+    private void resume() {
+        // Compaction must not wait for a failed journal. Events that are lost here can be fetched from other replicas.
+        boolean hasFailed = main.hasFailed() || pending.hasFailed();
+        awaited.removeIf(each ->
+                (hasFailed || each.index() <= retainedIndex()) && each.done().complete(null));
+        backfill.resume();
+        if (!isReadingLog && canWrite() && retainedIndex() < (awaited.isEmpty() ? dueIndex : appliedIndex)) {
+            isReadingLog = true;
+            long index = retainedIndex() + 1;
+            log.read(index, page -> onLogPage(index, page));
         }
     }
 
-    private void onPage(EventPage page) {
-        boolean isMissing = page.firstIndex() > retainedIndex + 1;
-        if (isMissing && retention.others().isPresent()) {
-            Consumer<Optional<EventPage>> reader = unlessReopened(found -> onRemotePage(found, page));
-            context.pipeToSelf(
-                    retention.others().get().from(retainedIndex + 1),
-                    (found, failure) -> new HistoryTask(() -> reader.accept(Optional.ofNullable(found))));
+    /** The main store may be busy only with the backfill: otherwise its last index is about to change, or not known yet. */
+    private boolean canWrite() {
+        return pending.isIdle() && (main.isIdle() || (main.isOpen() && !backfill.isComplete()));
+    }
+
+    private void onLogPage(long index, EventPage page) {
+        isReadingLog = false;
+        if (!canWrite() || index != retainedIndex() + 1) {
+            resume();
+        } else if (page.lastIndex() >= index) {
+            (page.firstIndex() == index && backfill.isComplete() ? main : pending).add(page);
         } else {
-            isBehind = false;
-            storePage(page, isMissing);
+            timers.startSingleTimer("retry", new HistoryTask(this::resume), LOG_RETRY_DELAY);
         }
     }
 
     /**
-     * A gap in the store is permanent, so this node retries: {@link #GAP_CONFIRMATIONS} times if the replicas that
-     * reply lack the events too, and until its own log has to be compacted if none replies.
-     */
-    private void onRemotePage(Optional<EventPage> found, EventPage ownNext) {
-        Optional<EventPage> older = found.filter(page -> page.firstIndex() < ownNext.firstIndex());
-        boolean isGapUnconfirmed = found.isPresent() && older.isEmpty() && ++gapReportCount < GAP_CONFIRMATIONS;
-        if (isGapUnconfirmed || (found.isEmpty() && awaited.isEmpty())) {
-            isBusy = false;
-            isBehind = false;
-            timers.startSingleTimer("retry", new HistoryTask(this::copyNext), RETRY_DELAY);
-            return;
-        }
-        gapReportCount = 0;
-        // Later events come from the own log: it may continue with a history that this replica has yet to apply.
-        EventPage next = older.map(page -> page.upTo(ownNext.firstIndex() - 1)).orElse(ownNext);
-        boolean isMissing = next.firstIndex() > retainedIndex + 1;
-        isBehind = !isMissing && next.lastIndex() > retainedIndex && next.lastIndex() + 1 < ownNext.firstIndex();
-        release();
-        if (older.isPresent() && !isMissing && next.events().isEmpty() && next.lastIndex() > retainedIndex) {
-            add(next.from(pagesEndIndex + 1)); // The own log lacks this range, so readers would otherwise see a gap.
-        } else {
-            storePage(next, isMissing);
-        }
-    }
-
-    private void storePage(EventPage page, boolean isMissing) {
-        isBusy = false;
-        if (isMissing) {
-            context.getLog()
-                    .warn(
-                            "The events from index {} to {} of {} are lost: no reachable node has them",
-                            retainedIndex + 1,
-                            page.firstIndex() - 1,
-                            retention.persistenceId());
-        }
-        if (!page.events().isEmpty()) {
-            add(isMissing ? page : page.from(pagesEndIndex + 1));
-        } else {
-            retainedIndex = Math.max(retainedIndex, page.lastIndex());
-            if (isMissing) {
-                pagesEndIndex = retainedIndex;
-            }
-            copyNext();
-        }
-    }
-
-    private void add(EventPage page) {
-        isBusy = true;
-        if (store != null) {
-            store.tell(new HistoryStore.Add(page), org.apache.pekko.actor.ActorRef.noSender());
-        }
-    }
-
-    /**
-     * Passes {@code reader} the retained page at {@code index}, or empty if there is none. Does not call it while the
+     * Passes {@code reader} the retained page at {@code index} or the next one after it, or empty if there is none. Does not call it while the
      * journal is unavailable, because the result is unknown then.
      */
     void find(long index, Consumer<Optional<EventPage>> reader) {
-        if (store != null) {
-            CompletableFuture<Optional<EventPage>> found = new CompletableFuture<>();
-            store.tell(new HistoryStore.Find(index, found), org.apache.pekko.actor.ActorRef.noSender());
-            context.pipeToSelf(
-                    found.orTimeout(STORE_TIMEOUT.toSeconds(), TimeUnit.SECONDS),
-                    (page, failure) -> new HistoryTask(() -> {
-                        if (failure == null) {
-                            reader.accept(page);
-                        }
-                    }));
+        if (pending.isOpen() && pending.lastIndex() == 0) {
+            main.find(index, reader, () -> {});
+        } else { // Pages move from the pending to the main store, so this order cannot miss one.
+            pending.find(
+                    index,
+                    newer -> main.find(index, older -> reader.accept(older.or(() -> newer)), () -> {}),
+                    () -> {});
         }
     }
 }

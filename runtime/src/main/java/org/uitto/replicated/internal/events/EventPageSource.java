@@ -16,6 +16,11 @@ public interface EventPageSource {
      */
     CompletionStage<EventPage> from(long index);
 
+    /** Returns whether any replica is known that could be asked. */
+    default boolean hasReplicas() {
+        return true;
+    }
+
     /** Requests the current commit index from the leader. */
     CompletionStage<Long> committedIndex();
 

@@ -90,6 +90,11 @@ public final class LocalFirstEventPages implements EventPageSource {
     }
 
     @Override
+    public boolean hasReplicas() {
+        return !candidates().isEmpty();
+    }
+
+    @Override
     public EventPageSenderInfo origin() {
         return history.followed();
     }

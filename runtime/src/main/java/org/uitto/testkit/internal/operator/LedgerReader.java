@@ -78,7 +78,10 @@ final class LedgerReader {
                         (done, failure) -> {
                             if (failure != null) {
                                 onError(failure);
-                                world.after(RESTART_DELAY, this::read);
+                                // After a delay, these small logs would be compacted beyond the new offset again.
+                                world.after(
+                                        failure instanceof EventsGoneException ? Duration.ZERO : RESTART_DELAY,
+                                        this::read);
                             }
                         },
                         system.executionContext());

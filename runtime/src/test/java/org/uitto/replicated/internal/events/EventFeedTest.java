@@ -236,16 +236,14 @@ class EventFeedTest {
         assertEquals(events(22, 45), read(feed, 22, 45));
     }
 
+    /** After a restore a majority is copying at once, so none of them can rely on the others for new events. */
     @Test
-    void delaysCompactionUntilOtherNodesReplyOrTimeOut() throws Exception {
+    void retainsItsOwnEventsWhileItWaitsForOlderOnesAndFillsTheGapAfterARestart() throws Exception {
         baseIndex = 30;
-        CompletableFuture<EventPage> answer = new CompletableFuture<>();
-        CompletableFuture<Long> question = new CompletableFuture<>();
-        ActorRef<EventFeed.Input> feed = feed("silent", new EventPageSource() {
+        ActorRef<EventFeed.Input> feed = feed("pending", new EventPageSource() {
             @Override
             public CompletionStage<EventPage> from(long index) {
-                question.complete(index);
-                return answer;
+                return index == 1 ? others(1).from(index) : new CompletableFuture<>();
             }
 
             @Override
@@ -254,16 +252,19 @@ class EventFeedTest {
             }
         });
         feed.tell(new Applied(31, 2, 45, Map.of()));
-        assertEquals(1, question.get(1, TimeUnit.MINUTES));
-        CompletableFuture<Void> kept = new CompletableFuture<>();
-        feed.tell(new AwaitRetained(45, kept));
-        read(feed, 45, 45); // Ensures that the previous message was processed.
-        assertFalse(kept.isDone());
-
-        answer.completeExceptionally(new TimeoutException("as asked"));
-        kept.get(1, TimeUnit.MINUTES);
+        awaitRetained(feed, 45);
         baseIndex = 45;
         assertEquals(events(31, 45), read(feed, 31, 45));
+
+        KIT.stop(feed);
+        ActorRef<EventFeed.Input> again = feed("pending", others(1));
+        again.tell(new Applied(46, 2, 60, Map.of()));
+        awaitRetained(again, 60);
+        baseIndex = 60;
+        KIT.createTestProbe().awaitAssert(() -> {
+            assertEquals(events(1, 60), read(again, 1, 60));
+            return null;
+        });
     }
 
     @Test

@@ -1,0 +1,122 @@
+package org.uitto.replicated.internal.events;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+import org.uitto.history.EventPage;
+import org.uitto.history.HistoryNotice;
+import org.uitto.history.HistoryStore;
+import org.uitto.history.HistoryStore.HistorySetup;
+import org.uitto.replicated.internal.events.EventFeed.HistoryTask;
+import org.uitto.replicated.internal.events.EventFeed.Input;
+
+/** A {@link HistoryStore} as seen from inside the {@link EventFeed}. Reopens the store after a failure. */
+final class StoredPages {
+    private static final Duration REOPEN_DELAY = Duration.ofSeconds(5);
+    private static final Duration FIND_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ActorContext<Input> context;
+    private final HistorySetup setup;
+    private final Runnable onChange;
+    private @Nullable ActorRef store;
+    private long lastIndex;
+    private boolean isOpen;
+    private boolean isBusy;
+
+    /** @param onChange runs when the store has opened, completed a write or failed */
+    StoredPages(ActorContext<Input> context, HistorySetup setup, Runnable onChange) {
+        this.context = context;
+        this.setup = setup;
+        this.onChange = onChange;
+        open();
+    }
+
+    private void open() {
+        var feed = context.getSelf();
+        Consumer<HistoryNotice> notices = notice -> feed.tell(new HistoryTask(() -> onNotice(notice)));
+        ActorRef opened = Adapter.actorOf(context, HistoryStore.notifying(setup, notices));
+        context.watchWith(Adapter.toTyped(opened), new HistoryTask(this::onTerminated));
+        store = opened;
+        isBusy = true;
+    }
+
+    private void onNotice(HistoryNotice notice) {
+        lastIndex = notice.lastIndex();
+        isOpen = true;
+        isBusy = false;
+        onChange.run();
+    }
+
+    private void onTerminated() {
+        context.getLog()
+                .error(
+                        "Event retention for {} is interrupted because its journal failed. Retrying in {} s.",
+                        setup.persistenceId(),
+                        REOPEN_DELAY.toSeconds());
+        store = null;
+        isOpen = false;
+        isBusy = true;
+        context.scheduleOnce(REOPEN_DELAY, context.getSelf(), new HistoryTask(this::open));
+        onChange.run();
+    }
+
+    /** Returns the last index of the last durable page; 0 if there is none. */
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    /** Returns whether {@link #lastIndex()} is known. */
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Returns whether the store is open and no write is in flight. */
+    boolean isIdle() {
+        return !isBusy;
+    }
+
+    /** Returns whether the store has failed and is not being reopened yet. */
+    boolean hasFailed() {
+        return store == null;
+    }
+
+    /** Appends {@code page}. The store must be {@linkplain #isIdle() idle}. */
+    void add(EventPage page) {
+        write(new HistoryStore.Add(page));
+    }
+
+    /** Deletes all pages. The store must be {@linkplain #isIdle() idle}. */
+    void clear() {
+        write(new HistoryStore.Clear());
+    }
+
+    private void write(Object request) {
+        if (isBusy || store == null) {
+            throw new IllegalStateException("The event history " + setup.persistenceId() + " is not ready for a write");
+        }
+        isBusy = true;
+        store.tell(request, ActorRef.noSender());
+    }
+
+    /**
+     * Passes {@code reader} the page at {@code index} or the next one after it, or empty if there is none. Runs {@code onFailure} instead if the
+     * journal is unavailable.
+     */
+    void find(long index, Consumer<Optional<EventPage>> reader, Runnable onFailure) {
+        if (store == null) {
+            onFailure.run();
+            return;
+        }
+        CompletableFuture<Optional<EventPage>> found = new CompletableFuture<>();
+        store.tell(new HistoryStore.Find(index, found), ActorRef.noSender());
+        context.pipeToSelf(
+                found.orTimeout(FIND_TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+                (page, failure) -> new HistoryTask(failure == null ? () -> reader.accept(page) : onFailure));
+    }
+}

@@ -29,5 +29,7 @@ public final class LeaseRegistrar implements KryoRegistrar {
         registrations.register(LeaseCommand.Fence.class, 191);
         registrations.register(LeaseReply.Fenced.class, 192);
         registrations.register(FencingToken.class, 193);
+        registrations.register(LeaseCommand.RenewShare.class, 194);
+        registrations.register(LeaseReply.Share.class, 195);
     }
 }

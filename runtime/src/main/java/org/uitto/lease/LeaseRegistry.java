@@ -1,8 +1,12 @@
 package org.uitto.lease;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -12,6 +16,7 @@ import org.uitto.lease.LeaseCommand.Acquire;
 import org.uitto.lease.LeaseCommand.Fence;
 import org.uitto.lease.LeaseCommand.Release;
 import org.uitto.lease.LeaseCommand.Renew;
+import org.uitto.lease.LeaseCommand.RenewShare;
 import org.uitto.lease.LeaseEvent.Granted;
 import org.uitto.lease.LeaseEvent.Released;
 import org.uitto.lease.LeaseReply.Fenced;
@@ -76,6 +81,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
 
     // Volatile, leader only: the last renewal time by lease name.
     private final Map<String, Long> renewedAtNanos = new HashMap<>();
+    private final LeaseAllocator allocator = new LeaseAllocator();
     private long leadingSinceNanos;
     private long term;
     private long issuedTokenCount;
@@ -108,6 +114,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         return newSignalHandlerBuilder()
                 .onSignal(ReplicaSignal.LeadershipGained.class, (state, gained) -> {
                     renewedAtNanos.clear();
+                    allocator.clear();
                     term = gained.term();
                     leadingSinceNanos = clock.getAsLong();
                 })
@@ -120,6 +127,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
                 .forAnyState()
                 .onCommand(Acquire.class, this::acquire)
                 .onCommand(Renew.class, this::renew)
+                .onCommand(RenewShare.class, this::renewShare)
                 .onCommand(Release.class, this::release)
                 .onCommand(Fence.class, this::fence)
                 .build();
@@ -166,6 +174,29 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         return current != null && current.claim().equals(command.claim())
                 ? held(command.lease(), command.replyTo())
                 : Effect().reply(command.replyTo(), new NotHeld());
+    }
+
+    private Effect<LeaseEvent, State> renewShare(State state, RenewShare command) {
+        long session = command.claim().session();
+        Set<Integer> requested = new HashSet<>(command.held());
+        List<Integer> renewed = new ArrayList<>();
+        List<Integer> free = new ArrayList<>();
+        Map<Long, Integer> heldCounts = new HashMap<>();
+        for (int number = 0; number < command.size(); number++) {
+            String lease = LeaseSet.leaseName(command.lease(), number);
+            Grant grant = state.of(lease);
+            if (grant != null && grant.claim().session() == session && requested.contains(number)) {
+                renewedAtNanos.put(lease, clock.getAsLong());
+                renewed.add(number);
+            }
+            if (grant == null || isExpired(lease, grant)) {
+                free.add(number);
+            } else {
+                heldCounts.merge(grant.claim().session(), 1, Integer::sum);
+            }
+        }
+        return Effect()
+                .reply(command.replyTo(), allocator.share(command, renewed, free, heldCounts, clock.getAsLong()));
     }
 
     /** Tokens need no event: only the present owner gets one, and the reply waits until this leader is confirmed. */

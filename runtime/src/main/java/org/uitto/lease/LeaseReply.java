@@ -1,5 +1,6 @@
 package org.uitto.lease;
 
+import java.util.List;
 import org.uitto.kryo.KryoSerializable;
 
 /** The replies of the lease registry. */
@@ -12,6 +13,9 @@ sealed interface LeaseReply extends KryoSerializable {
 
     /** The requester holds the lease, and this is its fencing token. */
     record Fenced(FencingToken token) implements LeaseReply {}
+
+    /** The requester's share of a set; see {@link LeaseSet.Share}. */
+    record Share(List<Integer> kept, List<Integer> surplus, List<Integer> offered) implements LeaseReply {}
 
     /** Another owner holds the lease. */
     record Taken(String owner) implements LeaseReply {}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.uitto.daemon;
+
+import org.jspecify.annotations.NullMarked;

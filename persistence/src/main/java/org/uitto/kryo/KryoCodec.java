@@ -45,6 +45,7 @@ public final class KryoCodec implements Extension {
     private final MessageSchemaPolicy schemaPolicy;
     private final SerializationPurpose purpose;
     private final SchemaRegistry schemas;
+    private final SerializerBindings bindings;
 
     private KryoCodec(ExtendedActorSystem system) {
         Config config = system.settings().config().getConfig("uitto.kryo");
@@ -58,6 +59,7 @@ public final class KryoCodec implements Extension {
         this.writesHashCodes = table.all().stream()
                 .anyMatch(type -> type.serializerFactory() instanceof RegisteredLibrarySerializer.Factory factory
                         && factory.library().form().isHashed());
+        this.bindings = new SerializerBindings(system, table);
         this.schemaPolicy = new MessageSchemaPolicy(config);
         this.purpose = new SerializationPurpose(system);
         this.schemas = new SchemaRegistry(table);
@@ -114,6 +116,11 @@ public final class KryoCodec implements Extension {
      */
     public int idOf(Object object) throws KryoSerializationException {
         return registered(object).id();
+    }
+
+    /** Returns the serializers of payloads without a Kryo id. */
+    public SerializerBindings bindings() {
+        return bindings;
     }
 
     /** Returns the limits of a message. */
@@ -322,17 +329,22 @@ public final class KryoCodec implements Extension {
         return readUnchecked(context, type, array, offset, length, writtenAs, omissions);
     }
 
-    /** Serializes a value to a form that can replace it within a larger object. */
+    /** Serializes a {@linkplain SerializerBindings payload} to a form that can replace it within a larger object. */
     public RestingValue rest(Object value) throws KryoSerializationException {
-        RegisteredType type = registered(value);
+        RegisteredType type = bindings.delegateFor(value) == null ? registered(value) : null;
         KryoContext context = pool.borrow();
         try {
             return RestingValue.of(context.kryo, value, context.output);
         } catch (Throwable e) {
-            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
+            throw failures.unwritable(type == null ? delegated(value) : type, ApplicationExceptionPolicy.contain(e));
         } finally {
             release(context);
         }
+    }
+
+    /** Returns a registration that names the class of a delegated payload in an error. */
+    private static RegisteredType delegated(Object value) {
+        return new RegisteredType(value.getClass(), DelegatingSerializer.ID, kryo -> new DelegatingSerializer(), "");
     }
 
     /** Deserializes the result of {@link #rest}. */
@@ -394,8 +406,17 @@ public final class KryoCodec implements Extension {
      * registering the missing ones, or empty if there are none.
      */
     public Optional<String> missingRegistrations(Collection<? extends Type> types) {
-        UnregisteredClassFinder declared = new UnregisteredClassFinder(schemas);
+        UnregisteredClassFinder declared = new UnregisteredClassFinder(schemas, bindings);
         types.forEach(declared::visit);
+        return declared.unregistered().isEmpty()
+                ? Optional.empty()
+                : Optional.of(hints.hintFor(declared.unregistered()));
+    }
+
+    /** Like {@link #missingRegistrations}, for {@linkplain SerializerBindings payloads}. */
+    public Optional<String> missingForPayloads(Collection<? extends Type> types) {
+        UnregisteredClassFinder declared = new UnregisteredClassFinder(schemas, bindings);
+        types.forEach(declared::visitPayload);
         return declared.unregistered().isEmpty()
                 ? Optional.empty()
                 : Optional.of(hints.hintFor(declared.unregistered()));

@@ -17,6 +17,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RecordField;
+import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
@@ -31,6 +32,10 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     private final Class<?> type;
     private final int id;
     private final RecordField[] fields;
+
+    /** For each field, whether it holds a {@linkplain SerializerBindings payload}: it is an {@code Object} in a record of Uitto. */
+    private final boolean[] isPayload;
+
     private final MethodHandle constructor;
     private final SchemaCollector collector;
     private final SchemaCollector.Handle handle;
@@ -66,6 +71,10 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         RegistrationTable table = kryo.schemas().table();
         ClassSchema schema = kryo.schemas().local(type, ClassSchema.Form.RECORD, parts(type, table));
         this.id = kryo.schemas().idOf(type);
+        this.isPayload = new boolean[fields.length];
+        for (int i = 0; i < fields.length; i++) {
+            isPayload[i] = id < RegisteredType.FIRST_USER_ID && type.getRecordComponents()[i].getType() == Object.class;
+        }
         this.handle = new SchemaCollector.Handle(schema);
         this.plans = new ReadPlanCache(type, schema, context, table);
     }
@@ -85,9 +94,15 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     public void write(Kryo kryo, Output output, Record record) {
         collector.collect(handle);
         output.writeVarInt(fields.length, true);
-        for (RecordField field : fields) {
+        for (int i = 0; i < fields.length; i++) {
+            RecordField field = fields[i];
             try {
-                field.write(kryo, output, record);
+                if (isPayload[i]) {
+                    ((UittoKryo) kryo)
+                            .writePayload(output, (Object) field.getter().invokeExact((Object) record));
+                } else {
+                    field.write(kryo, output, record);
+                }
             } catch (Throwable e) {
                 throw traced(ApplicationExceptionPolicy.contain(e), field.name());
             }

@@ -40,6 +40,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
         this.actorRefs = new ActorRefSerializer(system);
         this.limits = limits;
         new BuiltInTypes(this).register();
+        builtIn(DelegatingSerializer.ID, DelegatingSerializer.class, new DelegatingSerializer());
     }
 
     /** Sets the origin of the following registrations, for error messages. */

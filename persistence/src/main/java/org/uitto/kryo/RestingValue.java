@@ -31,7 +31,7 @@ public final class RestingValue {
     /** @param buffer an empty scratch buffer, which is not cleared afterwards */
     static RestingValue of(UittoKryo kryo, Object value, Output buffer) {
         kryo.collector().begin();
-        kryo.writeClassAndObject(buffer, value);
+        kryo.writePayload(buffer, value);
         return new RestingValue(buffer.toBytes(), kryo.collector().exactSchemas());
     }
 
@@ -72,7 +72,9 @@ public final class RestingValue {
     public void write(Kryo kryo, Output output) {
         UittoKryo own = (UittoKryo) kryo;
         KryoCodec codec = own.codec();
-        if (codec != null && codec.writesHashCodes() && CanonicalForm.isActive()) {
+        if (bytes[0] == DelegatingSerializer.ID + 1 && CanonicalForm.isActive()) {
+            DelegatingSerializer.writeCanonical(kryo, new Input(bytes, 1, bytes.length - 1), output);
+        } else if (codec != null && codec.writesHashCodes() && CanonicalForm.isActive()) {
             try {
                 write(kryo, output, codec.wake(this));
             } catch (KryoSerializationException e) {
@@ -89,7 +91,7 @@ public final class RestingValue {
         UittoKryo own = (UittoKryo) kryo;
         own.beginStandalone();
         try {
-            own.writeClassAndObject(output, value);
+            own.writePayload(output, value);
         } finally {
             own.endStandalone();
         }

@@ -53,11 +53,13 @@ public final class StoredValue {
 
     /**
      * Reads a value like {@link RestingValue#read(Kryo, Input)}. If that fails while a replica restores its state, skips the value by its schemas and
-     * returns it as a {@code StoredValue} instead. A value of a hand-written serializer has no schema and cannot be skipped.
+     * returns it as a {@code StoredValue} instead. A value of a hand-written Kryo serializer has no schema and cannot be skipped.
      */
     public static Object readOrRetain(Kryo kryo, Input input) {
         UittoKryo own = (UittoKryo) kryo;
-        ClassShapes writtenAs = own.readContext().schemas();
+        ClassShapes writtenAs = own.readContext().isTolerant() && peekClassId(input) == DelegatingSerializer.ID
+                ? ClassShapes.NONE
+                : own.readContext().schemas();
         if (writtenAs == null || !own.readContext().isTolerant()) {
             return RestingValue.read(kryo, input);
         }
@@ -102,9 +104,13 @@ public final class StoredValue {
         return value;
     }
 
-    /** Returns the name of its class, or the class id if that is not registered in this process. */
+    /** Returns the name of its class; the class id if that is not registered in this process, or the manifest of another serializer. */
     public String className(KryoCodec codec) {
-        int id = new Input(bytes).readVarInt(true) - 1;
+        Input input = new Input(bytes);
+        int id = input.readVarInt(true) - 1;
+        if (id == DelegatingSerializer.ID) {
+            return DelegatingSerializer.skip(input);
+        }
         RegisteredType type = codec.schemas().table().byId(id);
         return type == null ? "class id " + id : type.type().getName();
     }

@@ -85,6 +85,16 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         setMaxDepth(limits.maxDepth());
     }
 
+    /** Writes a {@linkplain SerializerBindings payload} with its class id. */
+    void writePayload(Output output, @Nullable Object value) {
+        if (value != null && codec != null && codec.bindings().delegateFor(value) != null) {
+            output.writeVarInt(DelegatingSerializer.ID + 1, true);
+            writeObject(output, value, getRegistration(DelegatingSerializer.ID).getSerializer());
+        } else {
+            writeClassAndObject(output, value);
+        }
+    }
+
     SchemaCollector collector() {
         return collector;
     }

@@ -92,6 +92,7 @@ final class UnknownValueSkipper {
                 skipObject(kryo, input, depth);
                 skipObjects(kryo, input, (long) objectsPerItem * limits.readCount(input, objectsPerItem), depth);
             }
+            case DelegatingSerializer.ID -> DelegatingSerializer.skip(input);
             default -> {
                 return false;
             }

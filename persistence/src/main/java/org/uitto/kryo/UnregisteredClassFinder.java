@@ -7,11 +7,14 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.internal.schema.RegisteredType;
+import scala.Option;
 
 /**
  * Finds the unregistered classes that are reachable from the declarations of some types. The implementations of an open
@@ -19,15 +22,32 @@ import org.uitto.kryo.internal.schema.RegisteredType;
  */
 final class UnregisteredClassFinder {
     private final SchemaRegistry schemas;
+    private final SerializerBindings bindings;
     private final Set<Type> seen = new HashSet<>();
     private final Set<Class<?>> unregistered = new LinkedHashSet<>();
 
-    UnregisteredClassFinder(SchemaRegistry schemas) {
+    UnregisteredClassFinder(SchemaRegistry schemas, SerializerBindings bindings) {
+        this.bindings = bindings;
         this.schemas = schemas;
     }
 
     Set<Class<?>> unregistered() {
         return unregistered;
+    }
+
+    /** Visits the type of a payload, unless it is delegated to another serializer. */
+    void visitPayload(Type type) {
+        Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
+        if (type instanceof ParameterizedType generic && (raw == Optional.class || raw == Option.class)) {
+            visitPayload(generic.getActualTypeArguments()[0]);
+        } else if (raw instanceof Class<?> plain
+                && plain.isSealed()
+                && !plain.isEnum()
+                && schemas.table().of(plain) == null) {
+            Arrays.stream(plain.getPermittedSubclasses()).forEach(this::visitPayload);
+        } else if (!(raw instanceof Class<?> plain) || bindings.delegateOf(plain) == null) {
+            visit(type);
+        }
     }
 
     void visit(Type type) {

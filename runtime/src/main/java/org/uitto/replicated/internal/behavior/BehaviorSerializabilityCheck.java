@@ -17,6 +17,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
+import org.uitto.kryo.SerializerBindings;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -62,13 +63,29 @@ public final class BehaviorSerializabilityCheck {
 
     /**
      * Returns instructions to make {@code behavior} usable as a hosted behavior, such as an entity; empty if no problem
-     * was found. The host's events and state contain those of the behavior, so Uitto's Kryo serializer must know their
-     * classes.
+     * was found. Each class needs a Kryo id or a binding to another serializer.
      */
     public static Optional<String> missingForHosted(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
-        return classes.kryo.missingRegistrations(
+        return classes.kryo.missingForPayloads(
                 List.of(classes.types[COMMAND], classes.types[EVENT], classes.types[STATE]));
+    }
+
+    /**
+     * Returns why {@code behavior} needs protocol version 3 as a hosted behavior; empty if it does not. That is never the case for a
+     * behavior that version 0.2 could run.
+     */
+    public static Optional<String> needsThirdVersion(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
+        BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
+        SerializerBindings bindings = classes.kryo.bindings();
+        Object emptyState = Inside.emptyState(behavior);
+        boolean isDelegated = (emptyState != null && bindings.delegateFor(emptyState) != null)
+                || bindings.delegatesAll(rawClass(classes.types[EVENT]))
+                || bindings.delegatesAll(rawClass(classes.types[STATE]))
+                || classes.kryo.missingRegistrations(List.of(classes.types)).isPresent();
+        return isDelegated
+                ? Optional.of("its commands, events or states have no Kryo ids and use another serializer")
+                : Optional.empty();
     }
 
     private static Optional<String> missingIn(ActorSystem<?> system, @Nullable Object emptyState) {
@@ -114,8 +131,11 @@ public final class BehaviorSerializabilityCheck {
     }
 
     static Class<?> stateClass(Class<?> behavior) {
-        Type state = typesOf(behavior)[STATE];
-        Type raw = state instanceof ParameterizedType generic ? generic.getRawType() : state;
+        return rawClass(typesOf(behavior)[STATE]);
+    }
+
+    private static Class<?> rawClass(Type type) {
+        Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
         return raw instanceof Class<?> plain ? plain : Object.class;
     }
 

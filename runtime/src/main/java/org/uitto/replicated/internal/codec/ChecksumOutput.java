@@ -38,8 +38,16 @@ public final class ChecksumOutput extends Output {
                 return output.checksum();
             });
         }
-        output.writeBytes(ValueCodec.toBinary(system, serializer, state));
+        output.writeBytes(ValueCodec.canonicalBytes(KryoCodec.get(system).bindings(), serializer, state));
         return output.checksum();
+    }
+
+    /**
+     * Returns a mark of the method by which {@link #of} treats {@code state}; only checksums with the same mark are comparable. Version 0.2
+     * used the raw bytes of every serializer.
+     */
+    public static String method(ActorSystem<?> system, Object state) {
+        return ValueCodec.serializerFor(system, state) instanceof KryoSerializer ? "" : "-structure";
     }
 
     /** Returns the checksum of the bytes written so far, in hexadecimal. */

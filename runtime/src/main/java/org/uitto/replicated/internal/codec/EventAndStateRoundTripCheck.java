@@ -13,12 +13,12 @@ public final class EventAndStateRoundTripCheck {
     /**
      * Creates a check that has seen no class yet.
      *
-     * @param isKryoOnly whether the values are written by Kryo whatever their bindings, as those of entities are
+     * @param isPayload whether the values are embedded in Uitto's own, as those of entities are
      * @param clock milliseconds
      */
-    public EventAndStateRoundTripCheck(ActorSystem<?> system, boolean isKryoOnly, LongSupplier clock) {
-        this.events = new RoundTripCheck("event", system, isKryoOnly, clock);
-        this.states = new RoundTripCheck("state", system, isKryoOnly, clock);
+    public EventAndStateRoundTripCheck(ActorSystem<?> system, boolean isPayload, LongSupplier clock) {
+        this.events = new RoundTripCheck("event", system, isPayload, clock);
+        this.states = new RoundTripCheck("state", system, isPayload, clock);
     }
 
     /**

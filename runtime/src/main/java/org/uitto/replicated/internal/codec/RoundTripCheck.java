@@ -11,10 +11,12 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
+import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.RoundTripCandidateFinder;
 import org.uitto.kryo.internal.RoundTripRules;
 import org.uitto.kryo.internal.ValueSize;
@@ -63,7 +65,7 @@ public final class RoundTripCheck {
 
     private final String role;
     private final ActorSystem<?> system;
-    private final boolean isKryoOnly;
+    private final boolean isPayload;
     private final LongSupplier clock;
     private final KryoCodec kryo;
     private final RoundTripCandidateFinder sites;
@@ -77,17 +79,18 @@ public final class RoundTripCheck {
      * Creates a check that has seen no class yet.
      *
      * @param role "event", "state" or "reply", for messages
-     * @param isKryoOnly whether the values are written by Kryo whatever their bindings, as those of entities are
+     * @param isPayload whether the values are embedded in Uitto's own, as those of entities are; a Kryo id then overrides a binding
      * @param clock milliseconds
      */
-    public RoundTripCheck(String role, ActorSystem<?> system, boolean isKryoOnly, LongSupplier clock) {
+    public RoundTripCheck(String role, ActorSystem<?> system, boolean isPayload, LongSupplier clock) {
         this.role = role;
         this.system = system;
-        this.isKryoOnly = isKryoOnly;
+        this.isPayload = isPayload;
         this.clock = clock;
         this.kryo = KryoCodec.get(system);
         this.sites = new RoundTripCandidateFinder(
-                kryo::hasCustomSerializer, kryo.limits().maxDepth());
+                type -> kryo.hasCustomSerializer(type) || ProtobufMessages.includes(type),
+                kryo.limits().maxDepth());
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
         this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
     }
@@ -134,9 +137,11 @@ public final class RoundTripCheck {
         if (!isDue) {
             creditNanos -= CHECK_NANOS + size * CHECK_NANOS_PER_OBJECT;
         }
-        if (size <= max || sites.isTooDeep()) {
+        if (size <= max
+                || sites.isTooDeep()
+                || (isDue && isPayload && kryo.bindings().delegateFor(value) != null)) {
             requireSame(value, value);
-        } else if (isDue && (isKryoOnly || ValueCodec.serializerFor(system, value) instanceof KryoSerializer)) {
+        } else if (isDue && (isPayload || ValueCodec.serializerFor(system, value) instanceof KryoSerializer)) {
             for (Object part : sites.dueParts()) {
                 if (!kryo.isRegistered(part.getClass()) || ValueSize.estimate(part, max) <= max) {
                     requireSame(value, part);
@@ -158,18 +163,18 @@ public final class RoundTripCheck {
     private Object requireSame(Object whole, Object part) {
         Optional<String> loss;
         try {
+            Object content = Objects.requireNonNullElse(ValueCodec.contentOf(whole), whole);
             Serializer serializer =
-                    ValueCodec.serializerFor(system, Objects.requireNonNullElse(ValueCodec.contentOf(whole), whole));
-            boolean isKryo = isKryoOnly || serializer instanceof KryoSerializer;
-            Object copy = isKryoOnly || part != whole ? kryo.wake(kryo.rest(part)) : readBack(part);
+                    isPayload ? kryo.bindings().delegateFor(content) : ValueCodec.serializerFor(system, content);
+            Object copy = isPayload || part != whole ? kryo.wake(kryo.rest(part)) : readBack(part);
             loss = unchecked.contains(whole.getClass().getName())
                     ? Optional.empty()
-                    : rules(isKryo, serializer).loss(part, copy);
+                    : rules(serializer).loss(part, copy);
             if (loss.isEmpty()) {
                 return copy;
             }
         } catch (CodecException | KryoSerializationException e) {
-            if (role.equals("state") && !isKryoOnly && isTooLarge(e)) {
+            if (role.equals("state") && !isPayload && isTooLarge(e)) {
                 return part; // A snapshot is streamed, so it may exceed the size of a message.
             }
             throw new RoundTripException(subject(whole) + " cannot be stored and read back: " + e.getMessage());
@@ -192,13 +197,13 @@ public final class RoundTripCheck {
     }
 
     /** Jackson maps fields, like Kryo. Nothing is known of how any other serializer treats the fields of a class. */
-    private RoundTripRules rules(boolean isKryo, Serializer serializer) {
-        if (isKryo) {
+    private RoundTripRules rules(@Nullable Serializer serializer) {
+        if (serializer == null || serializer instanceof KryoSerializer) {
             return new RoundTripRules(kryo::hasCustomSerializer, false, unchecked);
         }
         boolean isJackson =
                 serializer.getClass().getName().toLowerCase(Locale.ROOT).contains("jackson");
-        return new RoundTripRules(type -> !isJackson, true, unchecked);
+        return new RoundTripRules(type -> !isJackson || ProtobufMessages.includes(type), true, unchecked);
     }
 
     private String subject(Object value) {

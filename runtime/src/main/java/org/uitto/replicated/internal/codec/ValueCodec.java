@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -21,7 +22,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
 import org.apache.pekko.serialization.Serialization;
-import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
@@ -31,12 +31,15 @@ import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.kryo.Omission;
+import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.ShapeReader;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
+import org.uitto.kryo.internal.CanonicalForm;
 
 /**
  * Serializes application values with the serializer that Pekko has for them. Layout: serializer id (4 bytes), manifest,
@@ -52,6 +55,7 @@ public final class ValueCodec {
 
     private final ActorSystem<?> system;
     private final Serialization serialization;
+    private final SerializerBindings bindings;
     private final KryoSerializer kryo;
     private final LargeObjects largeObjects;
     private final StringCache manifests = new StringCache();
@@ -69,6 +73,7 @@ public final class ValueCodec {
         this.system = system;
         this.serialization = SerializationExtension.get(system);
         this.kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
+        this.bindings = KryoCodec.get(system).bindings();
         this.largeObjects = LargeObjects.of(system);
         this.schemaReader = kryo.shapeReader();
         this.log = system.log();
@@ -176,7 +181,10 @@ public final class ValueCodec {
             if (serializer instanceof KryoSerializer) {
                 return isOfAnySize ? largeObjects.write(value, chunks) : largeObjects.writeAsMessage(value, chunks);
             }
-            chunks.accept(ByteString.fromArrayUnsafe(toBinary(system, serializer, value)));
+            chunks.accept(ByteString.fromArrayUnsafe(
+                    CanonicalForm.isActive()
+                            ? canonicalBytes(bindings, serializer, value)
+                            : bindings.toBinary(serializer, value)));
             return ClassShapes.NONE;
         } catch (Throwable e) {
             throw unwritable(value, ApplicationExceptionPolicy.contain(e));
@@ -255,10 +263,13 @@ public final class ValueCodec {
                 : value instanceof StatusReply<?> status && status.isSuccess() ? status.getValue() : null;
     }
 
-    /** Calls a serializer other than Uitto's. One that writes actor references, such as Jackson's, needs this node's address. */
-    static byte[] toBinary(ActorSystem<?> system, Serializer serializer, Object value) {
-        return Serialization$.MODULE$.withTransportInformation(
-                (ExtendedActorSystem) Adapter.toClassic(system), () -> serializer.toBinary(value));
+    /** Returns what represents {@code value} in a checksum. The bytes of a serializer other than Uitto's may differ for equal values. */
+    static byte[] canonicalBytes(SerializerBindings bindings, Serializer serializer, Object value) {
+        Object copy = bindings.fromBinary(
+                serializer.identifier(),
+                Serializers.manifestFor(serializer, value),
+                bindings.toBinary(serializer, value));
+        return ByteBuffer.allocate(Long.BYTES).putLong(bindings.checksum(copy)).array();
     }
 
     private static boolean hasSerializer(Serialization serialization, Object value) {
@@ -289,7 +300,7 @@ public final class ValueCodec {
                 appended = appended.and(kryo.append(value, output, limit));
             } else {
                 output.writeString(Serializers.manifestFor(serializer, value));
-                byte[] bytes = toBinary(system, serializer, value);
+                byte[] bytes = bindings.toBinary(serializer, value);
                 output.writeInt(bytes.length);
                 output.writeBytes(bytes);
             }

@@ -319,7 +319,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private StateChecksum checksum(ActorSystem<?> system, byte[] sessions, Object state) {
         try {
             String checksum = ChecksumOutput.of(system, sessions, state);
-            return new StateChecksum(checksum, setup.schema().get());
+            return new StateChecksum(checksum, setup.schema().get() + ChecksumOutput.method(system, state));
         } catch (KryoSerializationException e) {
             throw new CompletionException(e);
         }

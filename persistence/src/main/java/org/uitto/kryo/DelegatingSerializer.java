@@ -1,0 +1,86 @@
+package org.uitto.kryo;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
+import java.util.Objects;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.internal.CanonicalForm;
+import org.uitto.kryo.internal.io.CollectionSizeCodec;
+
+/**
+ * Embeds a value that another Pekko serializer writes; see {@link SerializerBindings}. Layout: the id of that serializer (varint), the
+ * manifest (string), the length (varint) and the bytes. In the {@linkplain CanonicalForm canonical form}, a checksum of the value (8
+ * bytes) replaces all of these. Thread-safe.
+ */
+final class DelegatingSerializer extends ImmutableSerializer<Object> {
+    /** The class id of all such values. */
+    static final int ID = 99;
+
+    @Override
+    public void write(Kryo kryo, Output output, Object value) {
+        SerializerBindings bindings = KryoCodec.of(kryo).bindings();
+        Serializer serializer = bindings.delegateFor(value);
+        if (serializer == null) {
+            throw new UnregisteredClassInGraph(value.getClass());
+        }
+        String manifest;
+        byte[] bytes;
+        try {
+            manifest = Serializers.manifestFor(serializer, value);
+            bytes = bindings.toBinary(serializer, value);
+        } catch (Throwable thrown) {
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            throw new KryoException(
+                    serializer.getClass().getName() + " cannot serialize a "
+                            + value.getClass().getName() + ": " + e,
+                    e);
+        }
+        if (CanonicalForm.isActive()) {
+            output.writeLong(bindings.checksum(deserialize(bindings, serializer.identifier(), manifest, bytes)));
+        } else {
+            output.writeVarInt(serializer.identifier(), true);
+            output.writeString(manifest);
+            output.writeVarInt(bytes.length, true);
+            output.writeBytes(bytes);
+        }
+    }
+
+    @Override
+    public Object read(Kryo kryo, Input input, Class<?> type) {
+        int serializerId = input.readVarInt(true);
+        String manifest = Objects.requireNonNullElse(input.readString(), "");
+        byte[] bytes = input.readBytes(CollectionSizeCodec.readWithin(input, 1));
+        return deserialize(KryoCodec.of(kryo).bindings(), serializerId, manifest, bytes);
+    }
+
+    /** Writes the canonical form of a serialized value. {@code input} is positioned after its class id. */
+    static void writeCanonical(Kryo kryo, Input input, Output output) {
+        Object value = new DelegatingSerializer().read(kryo, input, Object.class);
+        output.writeVarInt(ID + 1, true);
+        output.writeLong(KryoCodec.of(kryo).bindings().checksum(value));
+    }
+
+    /** Skips a value without its serializer, and returns its manifest. {@code input} is positioned after its class id. */
+    static String skip(Input input) {
+        input.readVarInt(true);
+        String manifest = String.valueOf(input.readString());
+        input.skip(CollectionSizeCodec.readWithin(input, 1));
+        return manifest;
+    }
+
+    private static Object deserialize(SerializerBindings bindings, int serializerId, String manifest, byte[] bytes) {
+        try {
+            return bindings.fromBinary(serializerId, manifest, bytes);
+        } catch (Throwable thrown) {
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            throw new KryoException(
+                    "Serializer " + serializerId + " cannot read a value with the manifest \"" + manifest + "\": " + e,
+                    e);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package org.uitto.kryo;
+
+import java.io.NotSerializableException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.serialization.DisabledJavaSerializer;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serialization$;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.RoundTripRules;
+import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.kryo.internal.schema.RegistrationTable;
+import scala.Some;
+
+/**
+ * Chooses the serializer of a <em>payload</em>: an application's value inside one of Uitto's own, such as the command, event or state of
+ * an entity. A class with a Kryo id is written by Kryo. Any other is delegated to the serializer that {@code
+ * pekko.actor.serialization-bindings} names for it. Thread-safe.
+ */
+@InternalApi
+public final class SerializerBindings {
+    private final ExtendedActorSystem system;
+    private final RegistrationTable table;
+    private final Set<String> unchecked;
+    private final Map<Class<?>, Optional<Serializer>> delegates = new ConcurrentHashMap<>();
+
+    /** Looked up on first use, because Pekko creates this object while it initializes the extension. */
+    private volatile @Nullable Serialization serialization;
+
+    SerializerBindings(ExtendedActorSystem system, RegistrationTable table) {
+        this.system = system;
+        this.table = table;
+        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
+    }
+
+    /** Returns the serializer to which a payload is delegated; null if Kryo writes it, or nothing does. */
+    public @Nullable Serializer delegateFor(Object value) {
+        Object content = value instanceof Optional<?> optional
+                ? optional.orElse(null)
+                : value instanceof Some<?> some ? some.value() : null;
+        // Pekko's serializer of these wrappers finds that of their content.
+        return content != null && delegateFor(content) != null
+                ? boundTo(value.getClass())
+                : delegateOf(value.getClass());
+    }
+
+    /** Returns the serializer to which payloads of this class are delegated, or null. */
+    @Nullable
+    Serializer delegateOf(Class<?> type) {
+        Optional<Serializer> known = delegates.get(type);
+        if (known == null) {
+            known = Optional.ofNullable(table.of(type) == null ? boundTo(type) : null);
+            delegates.put(type, known);
+        }
+        return known.orElse(null);
+    }
+
+    /** Returns whether all payloads of a declared type are delegated: it has a binding, and none of its subtypes has a Kryo id. */
+    public boolean delegatesAll(Class<?> type) {
+        return delegateOf(type) != null
+                && table.all().stream().noneMatch(registered -> type.isAssignableFrom(registered.type()));
+    }
+
+    /** Returns the serializer that Pekko binds to a class; null if there is none, or it is Kryo or the disabled Java serializer. */
+    @Nullable
+    Serializer boundTo(Class<?> type) {
+        try {
+            Serializer serializer = serialization().serializerFor(type);
+            return serializer instanceof KryoSerializer || serializer instanceof DisabledJavaSerializer
+                    ? null
+                    : serializer;
+        } catch (NotSerializableException e) {
+            return null;
+        }
+    }
+
+    /** Calls a serializer other than Uitto's. One that writes actor references, such as Jackson's, needs this node's address. */
+    public byte[] toBinary(Serializer serializer, Object value) {
+        return Serialization$.MODULE$.withTransportInformation(system, () -> serializer.toBinary(value));
+    }
+
+    /** Reads the result of {@link #toBinary}. Throws whatever the serializer throws, including checked exceptions. */
+    public Object fromBinary(int serializerId, String manifest, byte[] bytes) {
+        return Objects.requireNonNull(
+                serialization().deserialize(bytes, serializerId, manifest).get(), "The serializer returned null");
+    }
+
+    /** Returns a checksum of a value that {@link #fromBinary} has just returned. Unlike its bytes, it is the same for equal values. */
+    public long checksum(Object deserialized) {
+        return StructuralChecksum.of(deserialized, unchecked);
+    }
+
+    private Serialization serialization() {
+        Serialization known = serialization;
+        if (known == null) {
+            known = SerializationExtension.get(system);
+            serialization = known;
+        }
+        return known;
+    }
+}

@@ -29,7 +29,10 @@ public final class HashCodes {
     private static boolean isStable(@Nullable Object value, int depth) {
         if (value == null || value instanceof String || value instanceof Number || ValueDiff.pathOf(value) != null) {
             return true;
-        } else if (depth == 0 || value instanceof Enum || hasIdentityHash(value.getClass())) {
+        } else if (depth == 0
+                || value instanceof Enum
+                || ScalaClasses.isEnumConstant(value.getClass())
+                || hasIdentityHash(value.getClass())) {
             return false;
         }
         CollectionContents contents = CollectionContents.of(value);

@@ -7,21 +7,13 @@ import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.LINKED_SET;
 import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.SEQUENCE;
 import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.SORTED_MAP;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.math.MathContext;
 import java.util.AbstractMap.SimpleImmutableEntry;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.uitto.kryo.internal.ThirdPartyCollectionType.Form;
 import org.uitto.kryo.internal.ThirdPartyCollectionType.Parts;
-import scala.Option;
-import scala.Product;
 import scala.Tuple2;
 import scala.collection.IterableFactory;
 import scala.collection.IterableOnce;
@@ -29,30 +21,34 @@ import scala.collection.MapFactory;
 import scala.collection.SortedIterableFactory;
 import scala.collection.SortedMapFactory;
 import scala.collection.SortedOps;
-import scala.collection.immutable.Range;
+import scala.collection.immutable.MapOps;
+import scala.collection.mutable.PriorityQueue;
 import scala.jdk.javaapi.CollectionConverters;
-import scala.math.BigInt;
 import scala.math.Ordering;
 import scala.reflect.ClassTag;
-import scala.util.Either;
-import scala.util.Left;
-import scala.util.Right;
 
-/** The collections and values of the Scala library, which Pekko depends on. Their tags are 1 to 49. */
+/** The collections of the Scala library, which Pekko depends on. Their tags are 1 to 39, except for that of a range. */
 @SuppressWarnings({"rawtypes", "unchecked"}) // Serialization knows no element types.
 final class ScalaTypes {
     private static final String IMMUTABLE = "scala.collection.immutable.";
     private static final String MUTABLE = "scala.collection.mutable.";
 
-    /** The orderings that are Scala objects. Stored data can name only these classes. */
-    private static final String ORDERINGS =
-            "scala.math.Ordering\\$(BigDecimal|BigInt|Boolean|Byte|Char|Int|Long|Short|String"
-                    + "|Deprecated(Double|Float)Ordering|(Double|Float)\\$(Ieee|Total)Ordering)\\$";
+    /** The size up to which Scala's default set keeps the order of insertion. */
+    private static final int MAX_SMALL_SET = 4;
 
     private ScalaTypes() {}
 
     static List<ThirdPartyCollectionType> all() {
-        return Stream.of(immutable(), mutable(), values()).flatMap(List::stream).toList();
+        return Stream.of(immutable(), mutable(), ScalaValueTypes.all())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** See {@link ThirdPartyCollectionType#asRead}. The key set of a larger map that keeps its order is read as a hash set. */
+    static Object asRead(Object value) {
+        return value.getClass() == MapOps.ImmutableKeySet.class && ((scala.collection.Set) value).size() > MAX_SMALL_SET
+                ? scala.collection.immutable.HashSet$.MODULE$.from((IterableOnce) value)
+                : value;
     }
 
     private static List<ThirdPartyCollectionType> immutable() {
@@ -83,7 +79,26 @@ final class ScalaTypes {
                 map(11, IMMUTABLE + "ListMap", LINKED_MAP, scala.collection.immutable.ListMap$.MODULE$),
                 map(12, IMMUTABLE + "VectorMap", LINKED_MAP, scala.collection.immutable.VectorMap$.MODULE$),
                 sortedMap(13, IMMUTABLE + "TreeMap", scala.collection.immutable.TreeMap$.MODULE$),
-                value(14, IMMUTABLE + "Range", ScalaTypes::boundsOf, ScalaTypes::range));
+                map(
+                        15,
+                        IMMUTABLE + "SeqMap\\$(SeqMap[1-4]|EmptySeqMap\\$)",
+                        LINKED_MAP,
+                        scala.collection.immutable.SeqMap$.MODULE$),
+                elements(
+                        16,
+                        IMMUTABLE + "BitSet",
+                        SEQUENCE,
+                        parts -> scala.collection.immutable.BitSet$.MODULE$.fromSpecific(elementsOf(parts))),
+                entries(
+                        17,
+                        IMMUTABLE + "IntMap",
+                        SORTED_MAP,
+                        parts -> scala.collection.immutable.IntMap$.MODULE$.from(tuplesOf(parts))),
+                entries(
+                        18,
+                        IMMUTABLE + "LongMap",
+                        SORTED_MAP,
+                        parts -> scala.collection.immutable.LongMap$.MODULE$.from(tuplesOf(parts))));
     }
 
     private static List<ThirdPartyCollectionType> mutable() {
@@ -98,50 +113,18 @@ final class ScalaTypes {
                 sortedSet(27, MUTABLE + "TreeSet", scala.collection.mutable.TreeSet$.MODULE$),
                 map(28, MUTABLE + "HashMap", HASH_MAP, scala.collection.mutable.HashMap$.MODULE$),
                 map(29, MUTABLE + "LinkedHashMap", LINKED_MAP, scala.collection.mutable.LinkedHashMap$.MODULE$),
-                sortedMap(30, MUTABLE + "TreeMap", scala.collection.mutable.TreeMap$.MODULE$));
-    }
-
-    private static List<ThirdPartyCollectionType> values() {
-        return List.of(
-                value(
-                        40,
-                        "scala.Option",
-                        ScalaTypes::componentsOf,
-                        items -> items.isEmpty() ? Option.empty() : new scala.Some<>(items.get(0))),
-                value(
-                        41,
-                        "scala.util.Either",
-                        either -> Arrays.asList(((Either) either).isRight(), ((Product) either).productElement(0)),
-                        items -> (Boolean) items.get(0) ? new Right<>(items.get(1)) : new Left<>(items.get(1))),
-                new ThirdPartyCollectionType(
-                        42,
-                        "scala.Tuple\\d+",
+                sortedMap(30, MUTABLE + "TreeMap", scala.collection.mutable.TreeMap$.MODULE$),
+                elements(
+                        31,
+                        MUTABLE + "BitSet",
                         SEQUENCE,
-                        ScalaTypes::componentsOf,
-                        parts -> Reflection.construct(
-                                parts.loader(), "scala.Tuple" + parts.items().size(), parts.items())),
-                value(
-                        43,
-                        "scala.math.BigInt",
-                        number -> List.of(((BigInt) number).bigInteger()),
-                        items -> BigInt.apply((BigInteger) items.get(0))),
-                value(
-                        44,
-                        "scala.math.BigDecimal",
-                        ScalaTypes::digitsOf,
-                        items -> new scala.math.BigDecimal(
-                                (BigDecimal) items.get(0), new MathContext((String) items.get(1)))),
-                new ThirdPartyCollectionType(
-                        45,
-                        ORDERINGS,
-                        SEQUENCE,
-                        ordering -> List.of(ordering.getClass().getName()),
-                        ScalaTypes::ordering),
-                value(
-                        46,
-                        "scala.math.Ordering\\$Reverse",
-                        reverse -> List.of(((Ordering) reverse).reverse()),
-                        items -> ((Ordering) items.get(0)).reverse()));
+                        parts -> scala.collection.mutable.BitSet$.MODULE$.fromSpecific(elementsOf(parts))),
+                elements(
+                                32,
+                                MUTABLE + "PriorityQueue",
+                                SEQUENCE,
+                                parts -> PriorityQueue.from(elementsOf(parts), orderingOf(parts)))
+                        .sortedBy(queue -> ((PriorityQueue) queue).ord()));
     }
 
     private static ThirdPartyCollectionType collection(int tag, String names, Form form, IterableFactory factory) {
@@ -154,17 +137,16 @@ final class ScalaTypes {
     }
 
     private static ThirdPartyCollectionType map(int tag, String names, Form form, MapFactory factory) {
-        return new ThirdPartyCollectionType(
-                tag, names, form, ScalaTypes::entriesOf, parts -> factory.from(tuplesOf(parts)));
+        return entries(tag, names, form, parts -> factory.from(tuplesOf(parts)));
+    }
+
+    private static ThirdPartyCollectionType entries(
+            int tag, String names, Form form, ThirdPartyCollectionType.Factory factory) {
+        return new ThirdPartyCollectionType(tag, names, form, ScalaTypes::entriesOf, factory);
     }
 
     private static ThirdPartyCollectionType sortedMap(int tag, String names, SortedMapFactory factory) {
-        return new ThirdPartyCollectionType(
-                        tag,
-                        names,
-                        SORTED_MAP,
-                        ScalaTypes::entriesOf,
-                        parts -> factory.from(tuplesOf(parts), orderingOf(parts)))
+        return entries(tag, names, SORTED_MAP, parts -> factory.from(tuplesOf(parts), orderingOf(parts)))
                 .sortedBy(map -> ((SortedOps) map).ordering());
     }
 
@@ -176,11 +158,6 @@ final class ScalaTypes {
                 form,
                 value -> CollectionConverters.asJava((scala.collection.Iterable<Object>) value),
                 factory);
-    }
-
-    private static ThirdPartyCollectionType value(
-            int tag, String names, Function<Object, Iterable<?>> items, Function<List<Object>, Object> factory) {
-        return new ThirdPartyCollectionType(tag, names, SEQUENCE, items, parts -> factory.apply(parts.items()));
     }
 
     private static Iterable<?> entriesOf(Object map) {
@@ -201,39 +178,5 @@ final class ScalaTypes {
 
     private static Ordering orderingOf(Parts parts) {
         return (Ordering) Objects.requireNonNull(parts.comparator(), "A sorted collection has no ordering");
-    }
-
-    private static List<Object> componentsOf(Object value) {
-        Product product = (Product) value;
-        List<Object> components = new ArrayList<>();
-        for (int i = 0; i < product.productArity(); i++) {
-            components.add(product.productElement(i));
-        }
-        return components;
-    }
-
-    private static List<Object> boundsOf(Object value) {
-        Range range = (Range) value;
-        return List.of(range.start(), range.end(), range.step(), range.isInclusive());
-    }
-
-    private static Range range(List<Object> bounds) {
-        int start = (Integer) bounds.get(0);
-        int end = (Integer) bounds.get(1);
-        int step = (Integer) bounds.get(2);
-        return (Boolean) bounds.get(3) ? new Range.Inclusive(start, end, step) : new Range.Exclusive(start, end, step);
-    }
-
-    private static List<Object> digitsOf(Object value) {
-        scala.math.BigDecimal number = (scala.math.BigDecimal) value;
-        return List.of(number.bigDecimal(), number.mc().toString());
-    }
-
-    private static Object ordering(Parts parts) {
-        String name = (String) parts.items().get(0);
-        if (!name.matches(ORDERINGS) || !name.startsWith("scala.math.")) {
-            throw new IllegalArgumentException("Unknown Scala ordering " + name);
-        }
-        return Reflection.constant(parts.loader(), name, "MODULE$");
     }
 }

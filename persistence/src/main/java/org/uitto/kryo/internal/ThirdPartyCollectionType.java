@@ -38,7 +38,7 @@ public record ThirdPartyCollectionType(
     private static final ClassValue<Integer> INDEXES = new ClassValue<>() {
         @Override
         protected Integer computeValue(Class<?> type) {
-            if (PACKAGES.matcher(type.getName()).matches()) {
+            if (PACKAGES.matcher(type.getName()).matches() || scala.Enumeration.Value.class.isAssignableFrom(type)) {
                 for (Class<?> next = type; next != null; next = next.getSuperclass()) {
                     for (int i = 0; i < ALL.size(); i++) {
                         if (ALL.get(i).names().matcher(next.getName()).matches()) {
@@ -103,6 +103,11 @@ public record ThirdPartyCollectionType(
     public static @Nullable ThirdPartyCollectionType of(Class<?> type) {
         int index = INDEXES.get(type);
         return index < 0 ? null : ALL.get(index);
+    }
+
+    /** Returns a value with the same items and of the type that reading {@code value} would give, so that both have the same bytes. */
+    public static Object asRead(Object value) {
+        return ScalaTypes.asRead(value);
     }
 
     /** Returns all types. */

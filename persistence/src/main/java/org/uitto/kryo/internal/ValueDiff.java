@@ -303,7 +303,8 @@ public final class ValueDiff {
                 || value instanceof Boolean
                 || value instanceof Enum
                 || value instanceof Double
-                || value instanceof Class;
+                || value instanceof Class
+                || (value instanceof scala.Product && ScalaClasses.isEnumConstant(value.getClass()));
     }
 
     static @Nullable ActorPath pathOf(Object value) {

@@ -32,7 +32,8 @@ public final class LibrarySerializer extends Serializer<Object> {
     }
 
     @Override
-    public void write(Kryo kryo, Output output, Object value) {
+    public void write(Kryo kryo, Output output, Object original) {
+        Object value = ThirdPartyCollectionType.asRead(original);
         ThirdPartyCollectionType type = Objects.requireNonNull(ThirdPartyCollectionType.of(value.getClass()));
         CollectionContents contents = type.contents(value);
         output.writeVarInt(type.tag(), true);

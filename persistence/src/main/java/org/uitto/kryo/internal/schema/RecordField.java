@@ -30,10 +30,16 @@ public record RecordField(
         MethodHandle getter,
         @Nullable Object absent) {
     private static final Map<Class<?>, Object> EMPTY = Map.of(
-            Optional.class, Optional.empty(),
-            OptionalInt.class, OptionalInt.empty(),
-            OptionalLong.class, OptionalLong.empty(),
-            OptionalDouble.class, OptionalDouble.empty());
+            Optional.class,
+            Optional.empty(),
+            OptionalInt.class,
+            OptionalInt.empty(),
+            OptionalLong.class,
+            OptionalLong.empty(),
+            OptionalDouble.class,
+            OptionalDouble.empty(),
+            scala.Option.class,
+            scala.Option.empty());
 
     /** The encoding of a component. The order of the constants is part of the format of {@link FieldSchema}. */
     public enum Kind {

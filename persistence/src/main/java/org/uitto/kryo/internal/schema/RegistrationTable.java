@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.ThirdPartyCollectionType;
 
 /** Maps classes to their ids and back. Immutable. */
@@ -64,6 +65,9 @@ public final class RegistrationTable {
         }
         if (ThirdPartyCollectionType.of(type) != null) {
             return ThirdPartyCollectionType.class;
+        }
+        if (ScalaClasses.isEnumConstant(type)) {
+            return type.getSuperclass();
         }
         if (EnumSet.class.isAssignableFrom(type)) {
             return EnumSet.class;

@@ -49,16 +49,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- For the read journal and for importing entities only. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- The typed event and snapshot adapters that an import accepts. -->
+      <!-- PersistenceId, the adapters and the signals of event-sourced behaviors. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- For org.uitto.metrics only. -->

@@ -7,6 +7,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Map;
@@ -78,14 +79,24 @@ public record RecordField(
 
     public static RecordField of(RecordComponent component, MethodHandles.Lookup lookup) {
         Kind kind = Kind.of(component.getType());
-        Method accessor = component.getAccessor();
-        accessor.setAccessible(true);
         try {
-            MethodHandle getter = lookup.unreflect(accessor).asType(MethodType.methodType(kind.carrier, Object.class));
+            MethodHandle getter = getterOf(component, lookup).asType(MethodType.methodType(kind.carrier, Object.class));
             return new RecordField(component.getName(), kind, getter, absent(component.getType()));
-        } catch (IllegalAccessException e) {
+        } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static MethodHandle getterOf(RecordComponent component, MethodHandles.Lookup lookup)
+            throws ReflectiveOperationException {
+        if (component.isAnnotationPresent(SerializedFromField.class)) {
+            Field field = component.getDeclaringRecord().getDeclaredField(component.getName());
+            field.setAccessible(true);
+            return lookup.unreflectGetter(field);
+        }
+        Method accessor = component.getAccessor();
+        accessor.setAccessible(true);
+        return lookup.unreflect(accessor);
     }
 
     public static @Nullable Object absent(Class<?> type) {

@@ -250,11 +250,18 @@ final class ReadQueue {
         queue(ReadBatch.BY_LEASE, read);
     }
 
-    /** Returns whether the leader is suspected to be down, because reads have waited too long for an index. */
+    /**
+     * Returns whether the leader is suspected to be down, because reads have waited too long for an index or for the
+     * leader's reply. Call it after {@link #tick}, which requeues such reads.
+     */
     boolean suspectsLeader(long nowNanos) {
-        return !needsIndex.isEmpty()
-                && nowNanos - needsIndex.get(0).acceptedAtNanos()
-                        >= settings.suspectAfter().toNanos();
+        ArrayDeque<PendingCommand> byLease = ready.get(ReadBatch.BY_LEASE);
+        return (!needsIndex.isEmpty() && isLate(needsIndex.get(0), nowNanos))
+                || (byLease != null && isLate(byLease.getFirst(), nowNanos));
+    }
+
+    private boolean isLate(PendingCommand read, long nowNanos) {
+        return nowNanos - read.acceptedAtNanos() >= settings.suspectAfter().toNanos();
     }
 
     /**
@@ -268,8 +275,8 @@ final class ReadQueue {
         });
         List<SentReads> overdue = new ArrayList<>();
         sent.removeIf(reads -> isOverdue(reads, nowNanos) && overdue.add(reads));
-        if (!overdue.isEmpty()) {
-            replica++;
+        if (overdue.stream().anyMatch(reads -> reads.minIndex() != ReadBatch.BY_LEASE)) {
+            replica++; // A slow leader is no reason to leave the nearest replica.
         }
         overdue.forEach(this::requeue);
         return takeTimedOut(nowNanos);

@@ -130,6 +130,33 @@ class ReadsTest {
     }
 
     @Test
+    void looksForANewLeaderWhenALeaseReadIsOverdue() throws Exception {
+        harness.announceLeader(1, "z");
+        CompletableFuture<String> reply = harness.read(Consistency.lease());
+        harness.readsAt("z");
+
+        harness.advance(Duration.ofSeconds(3));
+        harness.assertAsked("y");
+        harness.announceLeader(2, "y");
+        harness.advance(Duration.ofSeconds(5));
+
+        harness.answer(harness.readsAt("y"), "fresh");
+        assertReply("fresh", reply);
+    }
+
+    @Test
+    void staysWithTheNearestReplicaWhenALeaseReadIsOverdue() {
+        harness.announceLeader(1, "z");
+        harness.tellRead(Consistency.lease());
+        harness.readsAt("z");
+        harness.advance(Duration.ofSeconds(3));
+
+        harness.tellRead(Consistency.local());
+
+        assertEquals(0, harness.readsAt("x").minIndex());
+    }
+
+    @Test
     void acceptsALateReplyFromAnEarlierReplica() throws Exception {
         CompletableFuture<String> reply = harness.read(Consistency.local());
         ReadBatch slow = harness.readsAt("x");

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.chaos;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -17,7 +18,8 @@ import org.uitto.replicated.ReplicaStatus;
 
 /** A cluster under load whose nodes run different versions. Each step waits until all nodes are healthy again. */
 final class MixedCluster implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /** The time limit of one step. */
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final long startNanos = System.nanoTime();
     final LocalCluster nodes;
@@ -33,10 +35,16 @@ final class MixedCluster implements AutoCloseable {
 
     /** Stops {@code node} gracefully and restarts it from {@code classPath}. */
     void change(String node, String classPath) throws InterruptedException {
-        nodes.stopAndWait(node);
+        stop(node);
         nodes.runFrom(node, classPath);
         nodes.start(node);
         awaitHealth(node + " runs the other version");
+    }
+
+    /** Stops {@code node} gracefully and waits until it has exited. */
+    void stop(String node) throws InterruptedException {
+        nodes.stop(node);
+        await(() -> !nodes.isRunning(node), node + " has stopped");
     }
 
     /** Kills {@code leader}, waits for a new leader and restarts the killed node. */
@@ -83,22 +91,37 @@ final class MixedCluster implements AutoCloseable {
 
     void awaitHealth(String when) throws InterruptedException {
         long seenFor = observer.pollCount() + 2;
-        await(() -> observer.pollCount() >= seenFor && observer.isHealthy(), when);
+        await(
+                () -> {
+                    for (String node : nodes.nodes()) {
+                        assertTrue(nodes.isRunning(node), () -> diagnosis("Node " + node + " has exited", when));
+                    }
+                    return observer.pollCount() >= seenFor && observer.isHealthy();
+                },
+                when);
     }
 
     void await(BooleanSupplier condition, String what) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            Optional<String> halted =
-                    nodes.nodes().stream().filter(observer::hasHalted).findFirst();
-            if (halted.isPresent() || System.nanoTime() - deadlineNanos > 0) {
-                fail("Timed out after " + TIMEOUT.toSeconds() + " s waiting until: " + what
-                        + halted.map(node -> "; " + node + " has halted").orElse("") + "\n" + observer.describe() + "\n"
-                        + nodes.lastOutput());
+            for (String node : nodes.nodes()) {
+                assertFalse(observer.hasHalted(node), () -> diagnosis("Node " + node + " has halted", what));
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                fail(timeoutDiagnosis(what));
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }
         System.out.printf("[%5.1f s] %s%n", (System.nanoTime() - startNanos) / 1e9, what);
+    }
+
+    /** Describes a step that has exceeded {@link #TIMEOUT}. */
+    String timeoutDiagnosis(String awaited) {
+        return diagnosis("Timed out after " + TIMEOUT.toSeconds() + " s", awaited);
+    }
+
+    private String diagnosis(String problem, String awaited) {
+        return problem + " while waiting until: " + awaited + "\n" + observer.describe() + "\n" + nodes.lastOutput();
     }
 
     /** Checks the clients' histories and returns the counter's value. */

@@ -2,15 +2,16 @@ package org.uitto.laboratory.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +25,11 @@ import org.uitto.samples.ReleasedJar;
 /**
  * A rolling update from a released version to this one, and a rolling downgrade, under load. In the mixed clusters each
  * version leads, sends its snapshot to an empty node of the other version, and is killed.
+ *
+ * <p>A test starts about fifty JVMs one after another, so its duration depends on the machine. Failures are detected by
+ * the time limit of each step instead, see {@link MixedCluster#await}.
  */
-@Timeout(1200)
+@Timeout(3600)
 class MixedVersionsTest {
     /** Frequent snapshots and a short retained log, so that a joining node needs a snapshot. */
     private static final String SETTINGS = """
@@ -169,7 +173,7 @@ class MixedVersionsTest {
                 cluster.nodes.kill(other);
             } else {
                 operator.leave(other);
-                cluster.nodes.stopAndWait(other);
+                cluster.stop(other);
             }
             wipe(other);
             cluster.nodes.start(other);
@@ -217,10 +221,23 @@ class MixedVersionsTest {
             line.addAll(List.of(command));
             line.addAll(List.of("--config", cluster.nodes.clientConfig().toString(), "--timeout", "60"));
             try {
-                Process process =
-                        new ProcessBuilder(line).redirectErrorStream(true).start();
-                String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                return new CommandResult(process.onExit().join().exitValue(), output.strip());
+                Path output = cluster.nodes.clientConfig().resolveSibling("client.out");
+                Process process = new ProcessBuilder(line)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+                try {
+                    if (!process.waitFor(MixedCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                        fail(cluster.timeoutDiagnosis(List.of(command) + " has exited") + Files.readString(output));
+                    }
+                    return new CommandResult(
+                            process.exitValue(), Files.readString(output).strip());
+                } finally {
+                    process.destroyForcibly();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("Interrupted while running " + List.of(command), e);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

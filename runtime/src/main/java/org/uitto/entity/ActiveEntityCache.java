@@ -96,7 +96,12 @@ final class ActiveEntityCache<Command> {
 
     private ActiveEntity<Command> activateWith(EntityInstance<Command> instance, @Nullable EntityRecord record) {
         return new ActiveEntity<>(
-                record, record == null ? instance.behavior().emptyState() : stateOf(record), instance, false);
+                record,
+                record == null
+                        ? instance.behavior().emptyState()
+                        : instance.behavior().fromSnapshot(stateOf(record)),
+                instance,
+                false);
     }
 
     private Object stateOf(EntityRecord record) {
@@ -119,8 +124,8 @@ final class ActiveEntityCache<Command> {
      * serializes the state immediately, because the entity is probably one of very many and will be passivated before
      * its next event.
      */
-    EntityRecord next(String id, ActiveEntity<Command> before, Object state, long[] times) {
-        EntityRecord record = EntityRecord.of(state, times);
+    EntityRecord next(String id, ActiveEntity<Command> before, Object state, long[] times, long sequenceNr) {
+        EntityRecord record = EntityRecord.of(before.instance.behavior().toSnapshot(state), times, sequenceNr);
         if (!before.hasChanged) {
             passivate(record);
         }

@@ -1,19 +1,24 @@
 package org.uitto.entity;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
@@ -34,6 +39,11 @@ public final class ClusterSharding implements Extension {
 
     /** The groups of each entity type in use, by type name. */
     private final Map<String, EntityTypeRouter> groups = new ConcurrentHashMap<>();
+
+    /** Guarded by {@code this}, like the listeners. */
+    private final Set<EntityTypeKey<?>> taggedTypes = new LinkedHashSet<>();
+
+    private final List<Consumer<EntityTypeKey<?>>> taggedTypeListeners = new ArrayList<>();
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
@@ -65,15 +75,32 @@ public final class ClusterSharding implements Extension {
                         + classes.get(0).getName() + ": give one of them another name.");
             }
             type.start(earlier == null);
-            if (!entity.ignoredOptions().isEmpty()) {
+            List<String> ignored = entity.ignoredOptions(system);
+            if (!ignored.isEmpty()) {
                 system.log()
                         .info(
                                 "Entity type {}: {} has no effect in Uitto and can be removed",
                                 key.name(),
-                                String.join(", ", entity.ignoredOptions()));
+                                String.join(", ", ignored));
             }
         }
+        if (entity.hasTags(system)) {
+            addTaggedType(key);
+        }
         return groupsOf(key).host().unsafeUpcast().narrow();
+    }
+
+    private synchronized void addTaggedType(EntityTypeKey<?> key) {
+        if (taggedTypes.add(key)) {
+            taggedTypeListeners.forEach(listener -> listener.accept(key));
+        }
+    }
+
+    /** Reports each type with tags that was or will be initialized in this system. {@code listener} must not block. Not for users. */
+    @InternalApi
+    public synchronized void onTaggedType(Consumer<EntityTypeKey<?>> listener) {
+        taggedTypeListeners.add(listener);
+        taggedTypes.forEach(listener);
     }
 
     private EntityTypeRouter groupsOf(EntityTypeKey<?> key) {

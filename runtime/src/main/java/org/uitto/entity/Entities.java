@@ -247,7 +247,10 @@ public final class Entities implements KryoSerializable {
         if (one instanceof FailedEntityRecord || other instanceof FailedEntityRecord) {
             return one == other; // Its state is unknown.
         }
-        return Arrays.equals(one.times(), other.times()) && codec != null && one.hasStateOf(other, codec);
+        return one.sequenceNr() == other.sequenceNr()
+                && Arrays.equals(one.times(), other.times())
+                && codec != null
+                && one.hasStateOf(other, codec);
     }
 
     @Override

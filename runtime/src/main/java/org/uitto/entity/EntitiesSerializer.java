@@ -13,12 +13,13 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.NumberedEvent;
 
 /**
  * Serializes all entities of a group. Layout: the first slice and the number of slices (varints) and, unless these are
  * all slices, the number of groups of the type (varint). Then, for each slice, its number of entities (varint) and,
  * sorted by id, each id (string) and state with its class. The state of an entity with timers is wrapped in a
- * {@link EntityRecordWithTimers}, and a failed entity is a {@link FailedEntityRecord}. Equal states have equal bytes, whether the
+ * {@link EntityRecordWithTimers}, and a failed entity is a {@link FailedEntityRecord}. If its last event has a sequence number, the class id of {@code NumberedEvent} and that number (varint) precede the state. Equal states have equal bytes, whether the
  * entities are active or passivated. Until the number of groups is set, there are no slices.
  *
  * <p>If entities were imported, the total number of slices precedes the first slice, and the {@linkplain #writeImports
@@ -55,6 +56,10 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
             limits.writeCount(output, records.size());
             for (Map.Entry<String, EntityRecord> record : records) {
                 output.writeString(record.getKey());
+                if (record.getValue().sequenceNr() > 0) {
+                    kryo.writeClass(output, NumberedEvent.class);
+                    output.writeVarLong(record.getValue().sequenceNr(), true);
+                }
                 if (record.getValue() instanceof FailedEntityRecord failed) {
                     failed.write(output, limits, schemas);
                 } else {
@@ -145,14 +150,20 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
 
     private EntityRecord readRecord(String id, Kryo kryo, Input input, List<ClassShapes> schemas) {
         int classId = StoredValue.peekClassId(input);
+        long sequenceNr = 0;
+        if (classId == EntityRegistrar.NUMBERED_EVENT) {
+            input.readVarInt(true);
+            sequenceNr = input.readVarLong(true);
+            classId = StoredValue.peekClassId(input);
+        }
         if (classId == FailedEntityRecord.CLASS_ID) {
-            return FailedEntityRecord.read(id, kryo, input, limits, schemas);
+            return FailedEntityRecord.read(id, sequenceNr, kryo, input, limits, schemas);
         }
         EntityRecord record = classId == EntityRegistrar.TIMED_RECORD
                 ? (EntityRecord) kryo.readClassAndObject(input)
                 : new EntityRecord(StoredValue.readOrRetain(kryo, input));
         return record.form() instanceof StoredValue unreadable
-                ? FailedEntityRecord.of(id, unreadable, record.times())
-                : record;
+                ? FailedEntityRecord.of(id, unreadable, record.times(), sequenceNr)
+                : EntityRecord.of(record.form(), record.times(), sequenceNr);
     }
 }

@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -41,7 +42,7 @@ public final class Entity<Command, E> {
             Set.of(ReplicaSignal.RecoveryCompleted.class, ReplicaSignal.LeadershipGained.class);
 
     private final EntityTypeKey<Command> typeKey;
-    private final Function<EntityContext<Command>, ? extends ReplicatedBehavior<Command, ?, ?>> factory;
+    private final Function<EntityContext<Command>, ? extends Behavior<Command>> factory;
     private final List<String> ignoredOptions;
 
     /** Empty to use {@code uitto.entities.groups}. */
@@ -49,7 +50,7 @@ public final class Entity<Command, E> {
 
     private Entity(
             EntityTypeKey<Command> typeKey,
-            Function<EntityContext<Command>, ? extends ReplicatedBehavior<Command, ?, ?>> factory,
+            Function<EntityContext<Command>, ? extends Behavior<Command>> factory,
             List<String> ignoredOptions,
             OptionalInt groups) {
         this.typeKey = typeKey;
@@ -62,11 +63,10 @@ public final class Entity<Command, E> {
      * Defines an entity type.
      *
      * @param factory creates the behavior of an entity each time it is activated. It is also called with a placeholder
-     *     id such as "-" or "0" to inspect the behavior; that instance never receives a command
+     *     id such as "-" or "0" to inspect the behavior; that instance never receives a command. It returns a {@link ReplicatedBehavior}, which may be inside {@code Behaviors.setup} or {@code Behaviors.supervise}
      */
     public static <Command> Entity<Command, ShardingEnvelope<Command>> of(
-            EntityTypeKey<Command> typeKey,
-            Function<EntityContext<Command>, ? extends ReplicatedBehavior<Command, ?, ?>> factory) {
+            EntityTypeKey<Command> typeKey, Function<EntityContext<Command>, ? extends Behavior<Command>> factory) {
         return new Entity<>(typeKey, factory, List.of(), OptionalInt.empty());
     }
 
@@ -139,9 +139,9 @@ public final class Entity<Command, E> {
     }
 
     /** Returns the options and signal handlers that have no effect. */
-    List<String> ignoredOptions() {
+    List<String> ignoredOptions(ActorSystem<?> system) {
         List<String> all = new ArrayList<>(ignoredOptions);
-        new NestedBehaviorAdapter<>(example())
+        new NestedBehaviorAdapter<>(example(system))
                 .signals().stream()
                         .filter(signal -> !DELIVERED_SIGNALS.contains(signal))
                         .forEach(signal -> all.add("the handler of " + signal.getSimpleName()));
@@ -170,7 +170,7 @@ public final class Entity<Command, E> {
         return new EntityHost<>(
                 system,
                 typeKey,
-                this::behavior,
+                id -> behavior(system, id),
                 hostedClasses(system),
                 cacheSize(system.settings().config()),
                 setup);
@@ -178,8 +178,8 @@ public final class Entity<Command, E> {
 
     /** Returns the classes of the behavior and of its empty state. Throws the same exceptions as {@link #hostBehavior}. */
     List<Class<?>> hostedClasses(ActorSystem<?> system) {
-        ReplicatedBehavior<Command, ?, ?> example = example();
-        Object emptyState = new NestedBehaviorAdapter<>(example).emptyState();
+        ReplicatedBehavior<Command, ?, ?> example = example(system);
+        Object emptyState = storedEmptyState(new NestedBehaviorAdapter<>(example));
         missing(system, example, emptyState).ifPresent(missing -> {
             throw new ConfigurationException("uitto.kryo.registrations: the commands, events or states of entity type "
                     + typeKey.name() + " cannot be serialized. " + missing);
@@ -187,17 +187,32 @@ public final class Entity<Command, E> {
         return emptyState == null ? List.of(example.getClass()) : List.of(example.getClass(), emptyState.getClass());
     }
 
-    private ReplicatedBehavior<Command, ?, ?> example() {
-        RuntimeException refusal = new IllegalArgumentException(
-                "The factory of " + typeKey.name() + " failed for all of the placeholder ids " + PLACEHOLDER_IDS
-                        + ", which are used to inspect its behavior.");
+    private static <State> @Nullable Object storedEmptyState(NestedBehaviorAdapter<?, ?, State> behavior) {
+        return behavior.emptyState() == null ? null : behavior.toSnapshot(behavior.emptyState());
+    }
+
+    /** Returns whether the behavior may tag its events. False if it cannot be created in this system, which need not host it. */
+    boolean hasTags(ActorSystem<?> system) {
+        try {
+            return NestedBehaviorAdapter.hasTags(example(system));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private ReplicatedBehavior<Command, ?, ?> example(ActorSystem<?> system) {
+        List<Throwable> failures = new ArrayList<>();
         for (String id : PLACEHOLDER_IDS) {
             try {
-                return behavior(id);
+                return behavior(system, id);
             } catch (Throwable e) {
-                refusal.addSuppressed(ApplicationExceptionPolicy.contain(e));
+                failures.add(ApplicationExceptionPolicy.contain(e));
             }
         }
+        RuntimeException refusal = new IllegalArgumentException(
+                "The factory of " + typeKey.name() + " failed for all of the placeholder ids " + PLACEHOLDER_IDS
+                        + ", which are used to inspect its behavior. The first failure: " + failures.get(0));
+        failures.forEach(refusal::addSuppressed);
         throw refusal;
     }
 
@@ -211,8 +226,9 @@ public final class Entity<Command, E> {
         return count;
     }
 
-    private ReplicatedBehavior<Command, ?, ?> behavior(String entityId) {
-        return factory.apply(new EntityContext<>(typeKey, entityId));
+    private ReplicatedBehavior<Command, ?, ?> behavior(ActorSystem<?> system, String entityId) {
+        EntityContext<Command> context = new EntityContext<>(typeKey, entityId);
+        return EntityActorContext.unwrap(factory.apply(context), system, context);
     }
 
     private static Optional<String> missing(

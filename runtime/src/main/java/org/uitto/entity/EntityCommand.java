@@ -13,6 +13,7 @@ import org.uitto.kryo.KryoSerializable;
 public sealed interface EntityCommand<Command> extends KryoSerializable
         permits ShardingEnvelope,
                 EntityCommand.Delete,
+                EntityCommand.Erase,
                 EntityCommand.Count,
                 EntityCommand.ListIds,
                 EntityCommand.Ring,
@@ -21,6 +22,9 @@ public sealed interface EntityCommand<Command> extends KryoSerializable
                 EntityCommand.ForgetImport {
     /** Deletes an entity. The reply is whether it existed. */
     record Delete<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
+
+    /** Deletes an entity and erases its events; see {@code org.uitto.erasure}. The reply is false before protocol version 3. */
+    record Erase<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
     /** Requests the number of entities. */
     record Count<Command>(ActorRef<Integer> replyTo) implements EntityCommand<Command> {}

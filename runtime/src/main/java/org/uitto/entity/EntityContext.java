@@ -23,4 +23,14 @@ public final class EntityContext<Command> {
     public String getEntityId() {
         return entityId;
     }
+
+    /** The Scala name of {@link #getEntityTypeKey}. */
+    public EntityTypeKey<Command> entityTypeKey() {
+        return typeKey;
+    }
+
+    /** The Scala name of {@link #getEntityId}. */
+    public String entityId() {
+        return entityId;
+    }
 }

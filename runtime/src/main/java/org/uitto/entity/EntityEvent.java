@@ -2,16 +2,80 @@ package org.uitto.entity;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.internal.schema.SerializedFromField;
+import org.uitto.replicated.NumberedEvent;
 
 /** The events of the replicated actor that hosts entities. */
 public sealed interface EntityEvent extends KryoSerializable {
     /** Returns the id of the affected entity. */
     String entityId();
 
-    /** An entity event: wraps an event that an entity has persisted. */
-    record Happened(String entityId, Object event) implements EntityEvent {}
+    /** An entity event: wraps an event that an entity has persisted. Equality ignores its sequence number and tags. */
+    record Happened(String entityId, @SerializedFromField Object event) implements EntityEvent {
+        /** Returns the event as it is stored: the result of the behavior's event adapter, if it has one. */
+        @Override
+        public Object event() {
+            return event instanceof NumberedEvent numbered ? numbered.event() : event;
+        }
+
+        /**
+         * Returns the event as a {@code type}.
+         *
+         * @throws ClassCastException if it is of another type
+         */
+        public <E> E event(Class<E> type) {
+            return type.cast(event());
+        }
+
+        /**
+         * Returns the number of the event within its entity, from 1; 0 if it was persisted before protocol version 3. An imported event keeps its
+         * number, and an entity that is created again after its deletion starts at 1.
+         */
+        public long sequenceNr() {
+            return numbered().sequenceNr();
+        }
+
+        /** Returns the tags that the behavior's {@code tagsFor} gave the event. */
+        public Set<String> tags() {
+            return Set.copyOf(numbered().tags());
+        }
+
+        /** Returns the behavior's persistence id or, if it has none, the name of {@code type}, "|" and the entity id. */
+        public String persistenceId(EntityTypeKey<?> type) {
+            String own = numbered().persistenceId();
+            return own.isEmpty() ? type.persistenceIdOf(entityId) : own;
+        }
+
+        /** Returns {@code other} with the entity id, sequence number and tags of this event. */
+        public Happened withEvent(Object other) {
+            return new Happened(entityId, event instanceof NumberedEvent numbered ? numbered.withEvent(other) : other);
+        }
+
+        NumberedEvent numbered() {
+            return event instanceof NumberedEvent numbered ? numbered : NumberedEvent.of(0, event);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Happened that
+                    && entityId.equals(that.entityId)
+                    && Objects.equals(event(), that.event());
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(entityId, event());
+        }
+
+        @Override
+        public String toString() {
+            return "Happened[entityId=" + entityId + ", event=" + event() + "]";
+        }
+    }
 
     /**
      * Sets the deadlines of an entity's timers, as two numbers per timer; see
@@ -54,4 +118,7 @@ public sealed interface EntityEvent extends KryoSerializable {
 
     /** An entity was deleted by an explicit request, not by its own behavior. */
     record Deleted(String entityId) implements EntityEvent {}
+
+    /** The earlier events of an entity were erased. It follows a {@link Deleted}, which is what streams of entity events deliver. */
+    record Erased(String entityId) implements EntityEvent {}
 }

@@ -13,6 +13,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 
 /** Applies events to the entities of one group. A committed event that fails affects its own entity only. */
@@ -100,10 +101,11 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
         String id = event.entityId();
         if (event instanceof Happened happened) {
             ActiveEntity<Command> before = active.activate(record, id);
-            Object after = stateAfter(before, happened.event(), known);
+            Object after = stateAfter(before, happened.numbered(), known);
             return before.instance().isDeleted(after)
                     ? without(entities, slice, id, record)
-                    : entities.with(slice, id, record, active.next(id, before, after, timesOf(record)));
+                    : entities.with(
+                            slice, id, record, active.next(id, before, after, timesOf(record), happened.sequenceNr()));
         } else if (event instanceof TimersSet set && record != null) {
             long[] times = set.times().stream().mapToLong(Long::longValue).toArray();
             return entities.with(slice, id, record, active.withTimes(id, record, times));
@@ -116,13 +118,13 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
         return entities.without(slice, id, record);
     }
 
-    private Object stateAfter(ActiveEntity<Command> before, Object event, @Nullable Transition known) {
+    private Object stateAfter(ActiveEntity<Command> before, NumberedEvent event, @Nullable Transition known) {
         Object after = known != null && known.instance() == before.instance() && known.before() == before.state()
                 ? known.after()
                 : before.instance().apply(before.state(), event);
         if (after == null) { // A null state could be written, but not read back.
             throw new IllegalStateException("The event handler of " + key.name() + " returned null for "
-                    + event.getClass().getName()
+                    + event.event().getClass().getName()
                     + ". An entity always has a state; to delete it, let its behavior implement Deletable.");
         }
         return after;

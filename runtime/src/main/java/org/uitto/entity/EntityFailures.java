@@ -137,7 +137,8 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
         try {
             next = state == null
                     ? entities.without(slice, id, current)
-                    : entities.with(slice, id, current, new EntityRecord(codec.rest(valueOf(state))));
+                    : entities.with(
+                            slice, id, current, new EntityRecord(codec.rest(valueOf(state)), failed.sequenceNr()));
         } catch (KryoSerializationException e) {
             String error = "state " + className(Objects.requireNonNull(state)) + ": " + e.getMessage();
             Failure failure = report(new Failure(id, "", error), e, logs);
@@ -150,7 +151,7 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
                 next = applier.apply(
                         next,
                         record,
-                        event instanceof Happened happened ? new Happened(id, valueOf(happened.event())) : event);
+                        event instanceof Happened happened ? happened.withEvent(valueOf(happened.event())) : event);
             } catch (Throwable e) {
                 Failure failure = failure(event, ApplicationExceptionPolicy.contain(e), logs);
                 return next.with(
@@ -165,8 +166,8 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
 
     private FailedEntityRecord lastGood(String id, @Nullable EntityRecord record) {
         return record == null
-                ? FailedEntityRecord.of(id, null, NestedBehaviorTimers.NONE)
-                : FailedEntityRecord.of(id, retained(record.form()), record.times());
+                ? FailedEntityRecord.of(id, null, NestedBehaviorTimers.NONE, 0)
+                : FailedEntityRecord.of(id, retained(record.form()), record.times(), record.sequenceNr());
     }
 
     private Failure failure(EntityEvent event, Throwable cause, boolean logs) {
@@ -200,7 +201,7 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
     }
 
     private EntityEvent retained(EntityEvent event) {
-        return event instanceof Happened happened ? new Happened(event.entityId(), retained(happened.event())) : event;
+        return event instanceof Happened happened ? happened.withEvent(retained(happened.event())) : event;
     }
 
     /** Returns a state or an event in serialized form, if possible. */
@@ -230,8 +231,17 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
         if (!manifest.equals(Integer.toString(EntityRegistrar.HAPPENED)) || event.readVarInt(true) != 2) {
             return Optional.empty();
         }
-        return Optional.ofNullable(event.readString())
-                .map(id -> new Happened(id, StoredValue.ofRemaining(event, writtenAs)));
+        return Optional.ofNullable(event.readString()).map(id -> new Happened(id, unread(event, writtenAs)));
+    }
+
+    /** Returns the rest of {@code event} as a {@link StoredValue}, inside its metadata if it has any. */
+    private static Object unread(Input event, ClassShapes writtenAs) {
+        int start = event.position();
+        if (event.readVarInt(true) - 1 == EntityRegistrar.NUMBERED_EVENT) {
+            return NumberedEventSerializer.read(event, () -> StoredValue.ofRemaining(event, writtenAs));
+        }
+        event.setPosition(start);
+        return StoredValue.ofRemaining(event, writtenAs);
     }
 
     @Override

@@ -27,13 +27,14 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.erasure.ErasingHost;
 
 /**
  * The replicated actor that hosts all entities of a type, or those of some of its slices. It dispatches each command and
  * event to the entity concerned, whose handlers see only its own state.
  */
 final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities>
-        implements NestedBehaviorHost {
+        implements NestedBehaviorHost, ErasingHost {
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
     private final List<Class<?>> hostedClasses;
@@ -71,7 +72,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         ActiveEntityCache<Command> active = new ActiveEntityCache<>(key, behaviors, codec, guard, maxActiveCount);
         this.events = new EntityEventHandler<>(key, codec, active);
         this.groupCount = new GroupCount(setup, Effect());
-        this.invoker = new EntityInvoker<>(system, key, events, groupCount, now);
+        this.invoker = new EntityInvoker<>(system, key, events, groupCount, now, () -> hasThirdVersion.getAsBoolean());
         this.timers = new EntityTimers<>(key, active, invoker, Effect(), now);
         this.importer = new EntityImporter<>(key, invoker, Effect());
     }
@@ -79,6 +80,18 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     @Override
     public Optional<Failures> failures() {
         return Optional.of(events.failures());
+    }
+
+    @Override
+    public Optional<String> entityOf(Object event) {
+        return event instanceof EntityEvent own && !own.entityId().isEmpty()
+                ? Optional.of(own.entityId())
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean isErasure(Object event) {
+        return event instanceof EntityEvent.Erased;
     }
 
     @Override
@@ -169,6 +182,8 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
             return entities.findOwned(key, id) == null
                     ? Effect().reply(delete.replyTo(), false)
                     : Effect().persist(new Deleted(id)).thenReply(delete.replyTo(), after -> true);
+        } else if (command instanceof EntityCommand.Erase<Command> erase) {
+            return onErase(entities, erase);
         } else if (command instanceof Count<Command> count) {
             return Effect().reply(count.replyTo(), entities.count());
         } else if (command instanceof GetGroups<Command> query) {
@@ -181,5 +196,15 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         ListIds<Command> list = (ListIds<Command>) command;
         int slice = list.after().map(key::sliceOf).orElse(0);
         return Effect().reply(list.replyTo(), entities.page(slice, list.after(), list.limit()));
+    }
+
+    private Effect<EntityEvent, Entities> onErase(Entities entities, EntityCommand.Erase<Command> erase) {
+        String id = erase.entityId();
+        entities.findOwned(key, id); // Rejects an entity of another group.
+        return hasThirdVersion.getAsBoolean()
+                ? Effect()
+                        .persist(List.of(new Deleted(id), new EntityEvent.Erased(id)))
+                        .thenReply(erase.replyTo(), after -> true)
+                : Effect().reply(erase.replyTo(), false);
     }
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
@@ -43,8 +44,8 @@ final class EntityInstance<Command> {
     }
 
     /** Returns the state after {@code event}, which may be an imported snapshot. */
-    Object apply(Object state, Object event) {
-        return event instanceof ImportedState imported ? imported.state() : behavior.apply(state, event);
+    Object apply(Object state, NumberedEvent event) {
+        return event.event() instanceof ImportedState imported ? imported.state() : behavior.apply(state, event);
     }
 
     /** Returns null if the behavior never has timers. */
@@ -62,13 +63,19 @@ final class EntityInstance<Command> {
      * Returns the action that delivers {@code RecoveryCompleted} and {@code LeadershipGained}, once per term. Empty if
      * they were delivered already or the behavior has no signal handler.
      *
+     * <p>A {@link PersistentBehavior} receives them at once instead, because in Pekko they precede its first command.
+     *
      * @param state the state at activation
      * @param term the term of this node's leadership; 0 if it is not the leader
      */
     Optional<Runnable> initialSignals(Object state, long term) {
-        return !handlesSignals || term == 0 || signaledTerm == term
-                ? Optional.empty()
-                : Optional.of(() -> sendInitialSignals(state, term));
+        if (!handlesSignals || term == 0 || signaledTerm == term) {
+            return Optional.empty();
+        } else if (behavior.isPersistentBehavior()) {
+            sendInitialSignals(state, term);
+            return Optional.empty();
+        }
+        return Optional.of(() -> sendInitialSignals(state, term));
     }
 
     private void sendInitialSignals(Object state, long term) {

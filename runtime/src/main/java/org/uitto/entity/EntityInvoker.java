@@ -3,6 +3,7 @@ package org.uitto.entity;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityEvent.TimersSet;
 import org.uitto.replicated.Effect;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
@@ -25,6 +27,7 @@ final class EntityInvoker<Command> {
     private final GroupCount groupCount;
     private final EventAndStateRoundTripCheck roundTrips;
     private final LongSupplier clock;
+    private final BooleanSupplier hasThirdVersion;
 
     /** The term in which this node leads; 0 if it is not the leader. */
     private long term;
@@ -36,7 +39,9 @@ final class EntityInvoker<Command> {
             EntityTypeKey<Command> key,
             EntityEventHandler<Command> events,
             GroupCount groupCount,
-            LongSupplier clock) {
+            LongSupplier clock,
+            BooleanSupplier hasThirdVersion) {
+        this.hasThirdVersion = hasThirdVersion;
         this.key = key;
         this.events = events;
         this.groupCount = groupCount;
@@ -59,7 +64,7 @@ final class EntityInvoker<Command> {
     }
 
     /** The handling of one command by one entity. */
-    final class Invocation implements NestedBehaviorAdapter.Host<Object, Object, EntityEvent> {
+    final class Invocation implements NestedBehaviorAdapter.Host<Object, EntityEvent> {
         private final String id;
         private final ActiveEntity<Command> entity;
         private final EntityInstance<Command> instance;
@@ -95,8 +100,20 @@ final class EntityInvoker<Command> {
         }
 
         Effect<EntityEvent, Entities> handle(Command command) {
+            instance.behavior().setSequenceNr(lastSequenceNr());
             return instance.behavior()
                     .handle(entity.state(), command, this, instance.initialSignals(entity.state(), term));
+        }
+
+        @Override
+        public long lastSequenceNr() {
+            EntityRecord record = entity.record();
+            return record == null ? 0 : record.sequenceNr();
+        }
+
+        @Override
+        public String defaultPersistenceId() {
+            return instance.behavior().isPersistentBehavior() ? key.persistenceIdOf(id) : "";
         }
 
         @Override
@@ -110,14 +127,18 @@ final class EntityInvoker<Command> {
         }
 
         @Override
-        public EntityEvent wrap(Object event, Object before, Object after) {
+        public EntityEvent wrap(NumberedEvent event, Object before, Object after) {
             if (awaitsGroupCount) {
                 throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
                         + groupCount.configured() + " groups. Retry the command through ClusterSharding.entityRefFor.");
             }
-            roundTrips.require(List.of(event), after);
+            // A PersistentBehavior gets commands only in a group that has agreed on version 3.
+            boolean isNumbered = instance.behavior().isPersistentBehavior() || hasThirdVersion.getAsBoolean();
+            roundTrips.require(
+                    List.of(event.event()),
+                    after == null ? null : instance.behavior().toSnapshot(after));
             isChanged = true;
-            Happened happened = new Happened(id, event);
+            Happened happened = new Happened(id, isNumbered ? event : event.event());
             events.propose(new EntityEventHandler.Transition(instance, happened, before, after));
             return happened;
         }

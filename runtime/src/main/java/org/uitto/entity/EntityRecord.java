@@ -19,18 +19,36 @@ class EntityRecord {
     /** The state, or its {@link RestingValue serialized form}. */
     private volatile Object form;
 
-    /** @param form the state, or its {@link RestingValue serialized form} */
+    /** The sequence number of the last event; 0 if that has none. */
+    private final long sequenceNr;
+
     EntityRecord(Object form) {
+        this(form, 0);
+    }
+
+    /** @param form the state, or its {@link RestingValue serialized form} */
+    EntityRecord(Object form, long sequenceNr) {
         this.form = form;
+        this.sequenceNr = sequenceNr;
     }
 
     static EntityRecord of(Object form, long[] times) {
-        return times.length == 0 ? new EntityRecord(form) : new EntityRecordWithTimers(form, times);
+        return of(form, times, 0);
+    }
+
+    static EntityRecord of(Object form, long[] times, long sequenceNr) {
+        return times.length == 0
+                ? new EntityRecord(form, sequenceNr)
+                : new EntityRecordWithTimers(form, times, sequenceNr);
+    }
+
+    final long sequenceNr() {
+        return sequenceNr;
     }
 
     /** Returns a record with the same state, in the same form, and the given timer deadlines. */
     final EntityRecord withTimes(long[] times) {
-        return of(form, times);
+        return of(form, times, sequenceNr);
     }
 
     /** Returns the timer deadlines; see {@link NestedBehaviorTimers}. */
@@ -59,7 +77,11 @@ class EntityRecord {
         }
         RestingValue own = packableBytes();
         RestingValue theirs = other == null ? null : other.packableBytes();
-        return own != null && theirs != null && own.hasBytesOf(theirs);
+        return own != null
+                && theirs != null
+                && other != null
+                && sequenceNr == other.sequenceNr
+                && own.hasBytesOf(theirs);
     }
 
     /** Returns the state, deserializing it if necessary. */

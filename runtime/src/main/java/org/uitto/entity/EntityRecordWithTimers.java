@@ -15,8 +15,8 @@ final class EntityRecordWithTimers extends EntityRecord {
      * @param form the state, or its serialized form
      * @param times the deadlines of at least one timer
      */
-    EntityRecordWithTimers(Object form, long[] times) {
-        super(form);
+    EntityRecordWithTimers(Object form, long[] times, long sequenceNr) {
+        super(form, sequenceNr);
         this.times = times;
     }
 
@@ -55,7 +55,7 @@ final class EntityRecordWithTimers extends EntityRecord {
         @Override
         public EntityRecordWithTimers read(Kryo kryo, Input input, Class<? extends EntityRecordWithTimers> type) {
             long[] times = input.readLongs(2 * limits.readCount(input, 2 * Long.BYTES));
-            return new EntityRecordWithTimers(StoredValue.readOrRetain(kryo, input), times);
+            return new EntityRecordWithTimers(StoredValue.readOrRetain(kryo, input), times, 0);
         }
     }
 }

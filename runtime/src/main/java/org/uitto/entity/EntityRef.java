@@ -4,9 +4,14 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
@@ -14,11 +19,11 @@ import org.uitto.replicated.Consistency;
 
 /**
  * A reference to an entity. The entity need not exist: one without events is in its empty state. References to the same
- * entity are equal. Immutable and thread-safe.
+ * entity are equal. It is a {@link RecipientRef}, and so a target for {@code ActorContext.ask} and {@code AskPattern}. Immutable and thread-safe.
  *
  * @param <Command> the entity's command type
  */
-public final class EntityRef<Command> {
+public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     private final ActorSystem<?> system;
     private final EntityTypeKey<Command> typeKey;
     private final String entityId;
@@ -44,6 +49,7 @@ public final class EntityRef<Command> {
     }
 
     /** Sends a command, which takes effect at most once. */
+    @Override
     public void tell(Command command) {
         host.tell(new ShardingEnvelope<>(entityId, command));
     }
@@ -96,6 +102,27 @@ public final class EntityRef<Command> {
                 system,
                 AskPattern.ask(
                         host, replyTo -> new EntityCommand.Delete<>(entityId, replyTo), timeout, system.scheduler()));
+    }
+
+    /** Returns the provider of the references for asks. Not for users. */
+    @InternalApi
+    @Override
+    public ActorRefProvider provider() {
+        return ((ExtendedActorSystem) system.classicSystem()).provider();
+    }
+
+    /** Returns false, because an entity never terminates. Not for users. */
+    @InternalApi
+    @Override
+    public boolean isTerminated() {
+        return false;
+    }
+
+    /** Returns the prefix of the names of the references for asks. Not for users. */
+    @InternalApi
+    @Override
+    public String refPrefix() {
+        return typeKey.name();
     }
 
     @Override

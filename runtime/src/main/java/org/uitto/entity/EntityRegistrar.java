@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
+import org.uitto.replicated.NumberedEvent;
 
 /**
  * Registers the Kryo serializers for the commands, replies, events and state of the entity host. Named in
@@ -10,6 +11,9 @@ import org.uitto.kryo.KryoRegistrations;
 public final class EntityRegistrar implements KryoRegistrar {
     static final int HAPPENED = 225;
     static final int TIMED_RECORD = 228;
+
+    /** Also marks the sequence number of an entity in a snapshot. */
+    static final int NUMBERED_EVENT = 238;
 
     /** Called when the actor system starts. */
     public EntityRegistrar() {}
@@ -37,6 +41,10 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(ImportAnswer.class, 235);
         registrations.register(EntityCommand.ForgetImport.class, 236);
         registrations.register(EntityEvent.Imported.class, 237);
+        registrations.register(
+                NumberedEvent.class, NUMBERED_EVENT, new NumberedEventSerializer(registrations.limits()));
         registrations.register(ImportedState.class, 239);
+        registrations.register(EntityCommand.Erase.class, 490);
+        registrations.register(EntityEvent.Erased.class, 491);
     }
 }

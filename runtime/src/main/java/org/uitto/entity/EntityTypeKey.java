@@ -32,6 +32,11 @@ public record EntityTypeKey<Command>(String name) {
         return new EntityTypeKey<>(name);
     }
 
+    /** Creates a key in Scala's syntax: {@code EntityTypeKey[Command]("name")}. */
+    public static <Command> EntityTypeKey<Command> apply(String name) {
+        return new EntityTypeKey<>(name);
+    }
+
     /**
      * Returns the name of the group that hosts this entity type, as used by {@code Raft} and the command-line tool. If
      * there are several, it is the first of {@link ClusterSharding#groups}.
@@ -50,6 +55,11 @@ public record EntityTypeKey<Command>(String name) {
             hash = 31 * hash + entityId.charAt(i);
         }
         return Math.abs(hash % SLICES);
+    }
+
+    /** Returns the default persistence id of an entity. */
+    String persistenceIdOf(String entityId) {
+        return name + '|' + entityId;
     }
 
     /** The former name of {@link #sliceOf}. */

@@ -35,18 +35,20 @@ final class FailedEntityRecord extends EntityRecord {
 
     private final Failure failure;
 
-    private FailedEntityRecord(@Nullable Object lastState, Vector<EntityEvent> pending, Failure failure) {
-        super(failure);
+    /** @param sequenceNr that of the last state */
+    private FailedEntityRecord(
+            @Nullable Object lastState, long sequenceNr, Vector<EntityEvent> pending, Failure failure) {
+        super(failure, sequenceNr);
         this.lastState = lastState;
         this.pending = pending;
         this.failure = failure;
     }
 
     /** Returns an entity without pending events, whose {@code state} had timers at {@code times}. */
-    static FailedEntityRecord of(String id, @Nullable Object state, long[] times) {
+    static FailedEntityRecord of(String id, @Nullable Object state, long[] times, long sequenceNr) {
         Vector<EntityEvent> none = Vector$.MODULE$.empty();
-        FailedEntityRecord record =
-                new FailedEntityRecord(state, none, new Failure(id, "", "its stored state was not deserialized"));
+        FailedEntityRecord record = new FailedEntityRecord(
+                state, sequenceNr, none, new Failure(id, "", "its stored state was not deserialized"));
         return times.length == 0 ? record : record.with(TimersSet.of(id, times));
     }
 
@@ -55,11 +57,14 @@ final class FailedEntityRecord extends EntityRecord {
     FailedEntityRecord withPendingOf(FailedEntityRecord other, int skipped) {
         SeqOps<EntityEvent, ?, ?> events = pending;
         return new FailedEntityRecord(
-                lastState, (Vector<EntityEvent>) events.appendedAll(other.pending.drop(skipped)), failure);
+                lastState,
+                sequenceNr(),
+                (Vector<EntityEvent>) events.appendedAll(other.pending.drop(skipped)),
+                failure);
     }
 
     FailedEntityRecord withFailure(Failure reason) {
-        return new FailedEntityRecord(lastState, pending, reason);
+        return new FailedEntityRecord(lastState, sequenceNr(), pending, reason);
     }
 
     @Nullable
@@ -79,11 +84,11 @@ final class FailedEntityRecord extends EntityRecord {
     @SuppressWarnings("unchecked") // Java cannot choose between the two appended methods of Vector itself.
     FailedEntityRecord with(EntityEvent next) {
         SeqOps<EntityEvent, ?, ?> events = pending;
-        return new FailedEntityRecord(lastState, (Vector<EntityEvent>) events.appended(next), failure);
+        return new FailedEntityRecord(lastState, sequenceNr(), (Vector<EntityEvent>) events.appended(next), failure);
     }
 
     /**
-     * Writes the class id, whether there is a state (boolean), the state, and the number of pending events. Each of these is a boolean, then a value if
+     * Writes the class id, whether there is a state (boolean), the state, and the number of pending events. Each of these is a boolean, then its metadata and a value if
      * that is true, or else the count and the numbers (8 bytes each) of its timers. The failure is not stored: the reader tries for itself.
      *
      * @param schemas see {@link StoredValue#write}
@@ -99,6 +104,7 @@ final class FailedEntityRecord extends EntityRecord {
             EntityEvent event = events.next();
             output.writeBoolean(event instanceof Happened);
             if (event instanceof Happened happened) {
+                NumberedEventSerializer.writeMetadata(output, happened.numbered(), limits);
                 stored(happened.event()).write(output, schemas);
             } else {
                 List<Long> times = ((TimersSet) event).times();
@@ -116,14 +122,17 @@ final class FailedEntityRecord extends EntityRecord {
                 + "\" cannot be serialized.");
     }
 
-    static FailedEntityRecord read(String id, Kryo kryo, Input input, KryoLimits limits, List<ClassShapes> schemas) {
+    static FailedEntityRecord read(
+            String id, long sequenceNr, Kryo kryo, Input input, KryoLimits limits, List<ClassShapes> schemas) {
         input.readVarInt(true);
         FailedEntityRecord record =
-                of(id, input.readBoolean() ? StoredValue.read(kryo, input, schemas) : null, new long[0]);
+                of(id, input.readBoolean() ? StoredValue.read(kryo, input, schemas) : null, new long[0], sequenceNr);
         for (int left = limits.readCount(input, 2); left > 0; left--) {
             record = record.with(
                     input.readBoolean()
-                            ? new Happened(id, StoredValue.read(kryo, input, schemas))
+                            ? new Happened(
+                                    id,
+                                    NumberedEventSerializer.read(input, () -> StoredValue.read(kryo, input, schemas)))
                             : TimersSet.of(id, input.readLongs(limits.readCount(input, Long.BYTES))));
         }
         return record;

@@ -8,6 +8,7 @@ import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /**
@@ -76,7 +77,7 @@ final class ImportHandler {
     static <Command> ImportAnswer apply(
             Import<Command> command,
             ActiveEntity<Command> entity,
-            NestedBehaviorAdapter.Host<Object, Object, EntityEvent> whole,
+            NestedBehaviorAdapter.Host<Object, EntityEvent> whole,
             List<EntityEvent> events,
             boolean allowsSnapshots) {
         List<EntityEvent> all = new ArrayList<>();
@@ -89,8 +90,9 @@ final class ImportHandler {
                         check(instance, snapshot.state(), allowsSnapshots);
                     }
                     Object before = whole.isFinal(state) ? instance.behavior().emptyState() : state;
-                    state = applyEvent(instance, before, old.number(), event);
-                    all.add(whole.wrap(event, before, state));
+                    NumberedEvent stored = toStored(instance, event, old.number(), whole.defaultPersistenceId());
+                    state = applyEvent(instance, before, stored);
+                    all.add(whole.wrap(stored, before, state));
                 }
             }
         } catch (RefusedException e) {
@@ -105,6 +107,16 @@ final class ImportHandler {
         }
         events.addAll(all);
         return accepted(command.upTo());
+    }
+
+    /** An imported durable state becomes an ordinary event, so that it appears in streams. */
+    private static NumberedEvent toStored(EntityInstance<?> instance, Object event, long number, String defaultId) {
+        if (event instanceof ImportedState snapshot) {
+            return instance.behavior().isDurableState()
+                    ? instance.behavior().toStored(snapshot.state(), number, defaultId)
+                    : NumberedEvent.of(number, event);
+        }
+        return instance.behavior().toStored(event, number, defaultId);
     }
 
     private static void check(EntityInstance<?> instance, Object state, boolean allowsSnapshots)
@@ -122,7 +134,7 @@ final class ImportHandler {
         }
     }
 
-    private static Object applyEvent(EntityInstance<?> instance, Object before, long number, Object event)
+    private static Object applyEvent(EntityInstance<?> instance, Object before, NumberedEvent event)
             throws RefusedException {
         try {
             Object next = instance.apply(before, event);
@@ -131,12 +143,13 @@ final class ImportHandler {
             }
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
-            throw new RefusedException(failure(number, event) + "failed: " + e, e);
+            throw new RefusedException(failure(event) + "failed: " + e, e);
         }
-        throw new RefusedException(failure(number, event) + "returned null.", null);
+        throw new RefusedException(failure(event) + "returned null.", null);
     }
 
-    private static String failure(long number, Object event) {
-        return "Event " + number + " is a " + event.getClass().getName() + ", and the event handler ";
+    private static String failure(NumberedEvent event) {
+        return "Event " + event.sequenceNr() + " is a "
+                + event.event().getClass().getName() + ", and the event handler ";
     }
 }

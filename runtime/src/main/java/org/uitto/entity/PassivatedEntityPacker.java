@@ -2,6 +2,9 @@ package org.uitto.entity;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -9,7 +12,7 @@ import java.util.Arrays;
  * is used only in memory, never in files.
  *
  * <p>Each entity consists of the id length (1 byte), the number that identifies its state's schemas (1), the state
- * length (2), the id (one byte per character) and the state. An entity is addressed by its <em>offset</em> in the
+ * length (2), the sequence number (4), the id (one byte per character) and the state. An entity is addressed by its <em>offset</em> in the
  * array.
  */
 final class PassivatedEntityPacker {
@@ -18,7 +21,9 @@ final class PassivatedEntityPacker {
     /** The largest value of one byte, which limits the id length, each id character and the schema number. */
     static final int MAX_BYTE = 0xff;
 
-    private static final int HEADER_BYTES = 4;
+    private static final int HEADER_BYTES = 8;
+    private static final int SEQUENCE_NR_AT = 4;
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private PassivatedEntityPacker() {}
 
@@ -36,12 +41,13 @@ final class PassivatedEntityPacker {
     }
 
     /** Allocates an array for one entity. The caller writes the state at {@link #stateAt}. */
-    static byte[] of(String id, int schemaNumber, int stateBytes) {
+    static byte[] of(String id, int schemaNumber, int stateBytes, long sequenceNr) {
         byte[] packed = new byte[HEADER_BYTES + id.length() + stateBytes];
         packed[0] = (byte) id.length();
         packed[1] = (byte) schemaNumber;
         packed[2] = (byte) (stateBytes >>> Byte.SIZE);
         packed[3] = (byte) stateBytes;
+        INTS.set(packed, SEQUENCE_NR_AT, Math.toIntExact(sequenceNr));
         for (int i = 0; i < id.length(); i++) {
             packed[HEADER_BYTES + i] = (byte) id.charAt(i);
         }
@@ -54,6 +60,10 @@ final class PassivatedEntityPacker {
 
     static int schemaNumber(byte[] packed, int offset) {
         return packed[offset + 1] & MAX_BYTE;
+    }
+
+    static long sequenceNr(byte[] packed, int offset) {
+        return (int) INTS.get(packed, offset + SEQUENCE_NR_AT);
     }
 
     static int stateAt(byte[] packed, int offset) {

@@ -66,11 +66,13 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
 
     private EntityRecord recordAt(byte[] leaf, int offset) {
         ClassShapes stateSchemas = schemas.get(PassivatedEntityPacker.schemaNumber(leaf, offset));
-        return new EntityRecord(RestingValue.copyOf(
-                leaf,
-                PassivatedEntityPacker.stateAt(leaf, offset),
-                PassivatedEntityPacker.next(leaf, offset),
-                stateSchemas));
+        return new EntityRecord(
+                RestingValue.copyOf(
+                        leaf,
+                        PassivatedEntityPacker.stateAt(leaf, offset),
+                        PassivatedEntityPacker.next(leaf, offset),
+                        stateSchemas),
+                PassivatedEntityPacker.sequenceNr(leaf, offset));
     }
 
     private byte[] leafFor(String id) {
@@ -133,11 +135,12 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
         if (state == null
                 || state.lengthBytes() > MAX_PACKED_STATE_BYTES
                 || schemaNumber > PassivatedEntityPacker.MAX_BYTE
+                || record.sequenceNr() > Integer.MAX_VALUE
                 || !PassivatedEntityPacker.canPack(id)) {
             Object rest = wasPacked ? with(root, FIRST_SHIFT, id, PassivatedEntityPacker.EMPTY) : root;
             return new SliceEntityRecords(rest, schemas, unpacked.with(id, record, !wasUnpacked), newSize);
         }
-        byte[] entity = PassivatedEntityPacker.of(id, schemaNumber, state.lengthBytes());
+        byte[] entity = PassivatedEntityPacker.of(id, schemaNumber, state.lengthBytes(), record.sequenceNr());
         state.copyTo(entity, PassivatedEntityPacker.stateAt(entity, 0));
         return new SliceEntityRecords(
                 with(root, FIRST_SHIFT, id, entity),

@@ -7,16 +7,33 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.HandlerMatchCases.Case;
 
 /**
  * Builds a {@link CommandHandler} from cases, which are tried in the order in which they were added. The builder is
  * itself a handler, so {@code build()} is optional after {@code onAnyCommand}.
  */
-public final class CommandHandlerBuilder<Command, Event, State> implements CommandHandler<Command, Event, State> {
-    private final HandlerMatchCases<State, Command, Effect<Event, State>> cases = new HandlerMatchCases<>("command");
+public class CommandHandlerBuilder<Command, Event, State> implements CommandHandler<Command, Event, State> {
+    private final HandlerMatchCases<State, Command, Effect<Event, State>> cases;
 
-    CommandHandlerBuilder() {}
+    CommandHandlerBuilder() {
+        this(false);
+    }
+
+    /** Creates a builder that matches cases either as described here or {@linkplain #builder() as Pekko does}. Not for users. */
+    @InternalApi
+    protected CommandHandlerBuilder(boolean matchesAsPekko) {
+        this.cases = new HandlerMatchCases<>("command", matchesAsPekko);
+    }
+
+    /**
+     * Returns a new, empty builder that matches as Pekko's does: cases are tried in the order of their {@code forState} calls, and a null
+     * state is of every type.
+     */
+    public static <Command, Event, State> CommandHandlerBuilder<Command, Event, State> builder() {
+        return new CommandHandlerBuilder<>(true);
+    }
 
     /** Cases for every state. */
     public ForState<Command, Event, State, State> forAnyState() {
@@ -30,7 +47,7 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
 
     /** Cases for the states of {@code type} that {@code predicate} accepts. */
     public <S extends State> ForState<Command, Event, S, State> forState(Class<S> type, Predicate<S> predicate) {
-        return new ForState<>(this, state -> type.isInstance(state) && predicate.test(type.cast(state)));
+        return new ForState<>(this, state -> cases.isOfType(state, type) && predicate.test(type.cast(state)));
     }
 
     /** Cases for a null state, which the empty state may be. */
@@ -45,7 +62,7 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
 
     /** Cases for states of {@code type}. */
     public <S extends State> ForState<Command, Event, S, State> forStateType(Class<S> type) {
-        return new ForState<>(this, type::isInstance);
+        return new ForState<>(this, state -> cases.isOfType(state, type));
     }
 
     /**
@@ -66,62 +83,71 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
      *
      * @param <S> the type of these states
      */
-    public static final class ForState<Command, Event, S extends State, State> {
+    public static non-sealed class ForState<Command, Event, S extends State, State>
+            implements CommandHandlerBuilderByState<Command, Event, S, State> {
+        private final int section;
         private final CommandHandlerBuilder<Command, Event, State> builder;
         private final Predicate<? super State> state;
         private final List<Case<State, Command, Effect<Event, State>>> own = new ArrayList<>();
 
+        /** Creates a builder that continues {@code other}. Not for users. */
+        @InternalApi
+        protected ForState(ForState<Command, Event, S, State> other) {
+            this.builder = other.builder;
+            this.state = other.state;
+            this.section = other.section;
+            own.addAll(other.own);
+        }
+
         ForState(CommandHandlerBuilder<Command, Event, State> builder, Predicate<? super State> state) {
             this.builder = builder;
             this.state = state;
+            this.section = builder.cases.nextSection();
         }
 
-        /** Handles commands of {@code type}. */
+        @Override
         public <C extends Command> ForState<Command, Event, S, State> onCommand(
                 Class<C> type, BiFunction<S, C, Effect<Event, State>> handler) {
             return on(type::isInstance, (s, command) -> handler.apply(s, type.cast(command)));
         }
 
-        /** Handles commands of {@code type} with a handler that does not need the state. */
+        @Override
         public <C extends Command> ForState<Command, Event, S, State> onCommand(
                 Class<C> type, Function<C, Effect<Event, State>> handler) {
             return onCommand(type, (s, command) -> handler.apply(command));
         }
 
-        /** Handles commands of {@code type} with a handler that needs neither the state nor the command. */
+        @Override
         public <C extends Command> ForState<Command, Event, S, State> onCommand(
                 Class<C> type, Supplier<Effect<Event, State>> handler) {
             return onCommand(type, (s, command) -> handler.get());
         }
 
-        /** Handles the commands that {@code predicate} accepts. */
+        @Override
         public ForState<Command, Event, S, State> onCommand(
                 Predicate<Command> predicate, BiFunction<S, Command, Effect<Event, State>> handler) {
             return on(predicate, handler);
         }
 
-        /** Handles the commands that {@code predicate} accepts with a handler that does not need the state. */
+        @Override
         public ForState<Command, Event, S, State> onCommand(
                 Predicate<Command> predicate, Function<Command, Effect<Event, State>> handler) {
             return on(predicate, (s, command) -> handler.apply(command));
         }
 
-        /** Handles every command that no earlier case matches. */
+        @Override
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
                 BiFunction<S, Command, Effect<Event, State>> handler) {
             return on(command -> true, handler).builder;
         }
 
-        /** Handles every command that no earlier case matches, with a handler that does not need the state. */
+        @Override
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
                 Function<Command, Effect<Event, State>> handler) {
             return onAnyCommand((s, command) -> handler.apply(command));
         }
 
-        /**
-         * Handles every command that no earlier case matches, with a handler that needs neither the state nor the
-         * command.
-         */
+        @Override
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(Supplier<Effect<Event, State>> handler) {
             return onAnyCommand((s, command) -> handler.get());
         }
@@ -137,9 +163,15 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
             return both;
         }
 
-        /** Builds a handler from all cases added so far. */
+        @Override
         public CommandHandler<Command, Event, State> build() {
             return builder.build();
+        }
+
+        @Override
+        public <T extends State> ForState<Command, Event, T, State> orElse(
+                CommandHandlerBuilderByState<Command, Event, T, State> other) {
+            return orElse((ForState<Command, Event, T, State>) other);
         }
 
         @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.
@@ -151,7 +183,7 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
 
         private void add(Case<State, Command, Effect<Event, State>> newCase) {
             own.add(newCase);
-            builder.cases.add(newCase);
+            builder.cases.add(section, newCase);
         }
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /**
@@ -16,13 +17,19 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
  * events may still be committed. The reply to the command's own reply-to reference is an exception: it is stored in the
  * log with the events, so any later leader can send it.
  */
-public final class Effect<Event, State> {
+public class Effect<Event, State> {
     private final List<Event> events;
     private final List<PostCommitSideEffect<State>> steps;
 
     Effect(List<Event> events, List<PostCommitSideEffect<State>> steps) {
         this.events = events;
         this.steps = steps;
+    }
+
+    /** Creates a copy of {@code effect}, for the subclasses that restrict the next calls. Not for users. */
+    @InternalApi
+    protected Effect(Effect<Event, State> effect) {
+        this(effect.events, effect.steps);
     }
 
     List<Event> events() {

@@ -2,12 +2,16 @@ package org.uitto.replicated;
 
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /** Creates effects. A command handler obtains it from {@link ReplicatedBehavior#Effect()}. */
-public final class EffectFactory<Event, State> {
+public class EffectFactory<Event, State> {
     private final Effect<Event, State> none = new Effect<>(List.of(), List.of());
 
-    EffectFactory() {}
+    /** Creates a factory. Not for users. */
+    @InternalApi
+    protected EffectFactory() {}
 
     /** Replicates {@code event}. */
     public Effect<Event, State> persist(Event event) {
@@ -27,9 +31,10 @@ public final class EffectFactory<Event, State> {
         return none;
     }
 
-    /** Persists nothing and sends no reply, because the command is not supported in this state. */
+    /** Persists nothing, because the command is not supported in this state. Unless a reply is added, an ask fails at once with {@link ReplicationException.Rejected}. */
     public Effect<Event, State> unhandled() {
-        return none;
+        return new Effect<>(
+                List.of(), List.of(new PostCommitSideEffect.Unhandled<>("It is unhandled in the current state")));
     }
 
     /**

@@ -6,6 +6,8 @@ import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.japi.function.Function2;
@@ -61,4 +63,12 @@ public abstract class Engine {
 
     /** Creates the registrar of the messages between proxies and replicas. */
     protected abstract KryoRegistrar registrar();
+
+    /** Returns what runs in an ordinary actor that was spawned with {@code behavior}. By default it refuses the behavior. */
+    protected <Command> Behavior<Command> spawned(
+            ReplicatedBehavior<Command, ?, ?> behavior, TypedActorContext<Command> context) {
+        throw new IllegalStateException(
+                behavior.getClass().getName() + " was spawned as an ordinary actor, which would store nothing."
+                        + " Start it with ClusterSharding.init or Raft.start; see docs/guide/migrating-from-pekko.md.");
+    }
 }

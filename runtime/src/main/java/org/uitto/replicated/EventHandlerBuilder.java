@@ -14,9 +14,24 @@ import org.uitto.replicated.HandlerMatchCases.Case;
  * itself a handler, so {@code build()} is optional after {@code onAnyEvent}.
  */
 public final class EventHandlerBuilder<State, Event> implements EventHandler<State, Event> {
-    private final HandlerMatchCases<State, Event, State> cases = new HandlerMatchCases<>("event");
+    private final HandlerMatchCases<State, Event, State> cases;
 
-    EventHandlerBuilder() {}
+    EventHandlerBuilder() {
+        this(false);
+    }
+
+    /** Creates a builder that matches cases either as described here or {@linkplain #builder() as Pekko does}. */
+    private EventHandlerBuilder(boolean matchesAsPekko) {
+        this.cases = new HandlerMatchCases<>("event", matchesAsPekko);
+    }
+
+    /**
+     * Returns a new, empty builder that matches as Pekko's does: cases are tried in the order of their {@code forState} calls, and a null
+     * state is of every type.
+     */
+    public static <State, Event> EventHandlerBuilder<State, Event> builder() {
+        return new EventHandlerBuilder<>(true);
+    }
 
     /** Cases for every state. */
     public ForState<State, State, Event> forAnyState() {
@@ -30,7 +45,7 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
 
     /** Cases for the states of {@code type} that {@code predicate} accepts. */
     public <S extends State> ForState<S, State, Event> forState(Class<S> type, Predicate<S> predicate) {
-        return new ForState<>(this, state -> type.isInstance(state) && predicate.test(type.cast(state)));
+        return new ForState<>(this, state -> cases.isOfType(state, type) && predicate.test(type.cast(state)));
     }
 
     /** Cases for a null state, which the empty state may be. */
@@ -45,7 +60,7 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
 
     /** Cases for states of {@code type}. */
     public <S extends State> ForState<S, State, Event> forStateType(Class<S> type) {
-        return new ForState<>(this, type::isInstance);
+        return new ForState<>(this, state -> cases.isOfType(state, type));
     }
 
     /** Builds a handler from the cases added so far. An event that matches no case is an error. */
@@ -63,7 +78,9 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
      *
      * @param <S> the type of these states
      */
-    public static final class ForState<S extends State, State, Event> {
+    public static final class ForState<S extends State, State, Event>
+            implements EventHandlerBuilderByState<S, State, Event> {
+        private final int section;
         private final EventHandlerBuilder<State, Event> builder;
         private final Predicate<? super State> state;
         private final List<Case<State, Event, State>> own = new ArrayList<>();
@@ -71,29 +88,30 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
         ForState(EventHandlerBuilder<State, Event> builder, Predicate<? super State> state) {
             this.builder = builder;
             this.state = state;
+            this.section = builder.cases.nextSection();
         }
 
-        /** Applies events of {@code type}. */
+        @Override
         public <E extends Event> ForState<S, State, Event> onEvent(Class<E> type, BiFunction<S, E, State> handler) {
             return on(type::isInstance, (s, event) -> handler.apply(s, type.cast(event)));
         }
 
-        /** Applies events of {@code type} with a handler that does not need the state. */
+        @Override
         public <E extends Event> ForState<S, State, Event> onEvent(Class<E> type, Function<E, State> handler) {
             return onEvent(type, (s, event) -> handler.apply(event));
         }
 
-        /** Applies events of {@code type} with a handler that needs neither the state nor the event. */
+        @Override
         public <E extends Event> ForState<S, State, Event> onEvent(Class<E> type, Supplier<State> handler) {
             return onEvent(type, (s, event) -> handler.get());
         }
 
-        /** Applies every event that no earlier case matches. */
+        @Override
         public EventHandlerBuilder<State, Event> onAnyEvent(BiFunction<S, Event, State> handler) {
             return on(event -> true, handler).builder;
         }
 
-        /** Applies every event that no earlier case matches, with a handler that does not need the state. */
+        @Override
         public EventHandlerBuilder<State, Event> onAnyEvent(Function<Event, State> handler) {
             return onAnyEvent((s, event) -> handler.apply(event));
         }
@@ -109,9 +127,14 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
             return both;
         }
 
-        /** Builds a handler from all cases added so far. */
+        @Override
         public EventHandler<State, Event> build() {
             return builder.build();
+        }
+
+        @Override
+        public <T extends State> ForState<T, State, Event> orElse(EventHandlerBuilderByState<T, State, Event> other) {
+            return orElse((ForState<T, State, Event>) other);
         }
 
         @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.
@@ -122,7 +145,7 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
 
         private void add(Case<State, Event, State> newCase) {
             own.add(newCase);
-            builder.cases.add(newCase);
+            builder.cases.add(section, newCase);
         }
     }
 }

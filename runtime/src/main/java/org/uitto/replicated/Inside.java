@@ -17,6 +17,12 @@ import org.uitto.replicated.internal.effect.Timer;
 public final class Inside {
     private Inside() {}
 
+    /** An actor context that only receives the replicated behavior that is started in it. */
+    public interface BehaviorCollector {
+        /** Receives {@code behavior}. */
+        void collect(ReplicatedBehavior<?, ?, ?> behavior);
+    }
+
     /** Creates an effect from {@code events} and {@code steps}. */
     public static <Event, State> Effect<Event, State> effect(
             List<Event> events, List<PostCommitSideEffect<State>> steps) {
@@ -60,7 +66,7 @@ public final class Inside {
     }
 
     /** Returns the signal types that {@code handler} handles. */
-    public static List<Class<? extends ReplicaSignal>> signals(SignalHandler<?> handler) {
+    public static List<Class<?>> signals(SignalHandler<?> handler) {
         return handler.signals();
     }
 
@@ -77,5 +83,10 @@ public final class Inside {
     /** Returns the effective timers by key. */
     public static <Command> Map<Object, Timer<Command>> byKey(Timers<Command> timers) {
         return timers.byKey();
+    }
+
+    /** Sets what {@link PersistentBehavior#lastSequenceNumber()} returns; a negative number makes it throw. */
+    public static void setSequenceNr(PersistentBehavior<?, ?, ?> behavior, long sequenceNr) {
+        behavior.sequenceNr = sequenceNr;
     }
 }

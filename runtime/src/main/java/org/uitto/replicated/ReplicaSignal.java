@@ -1,7 +1,9 @@
 package org.uitto.replicated;
 
+import org.apache.pekko.actor.typed.Signal;
+
 /** A lifecycle signal of a replica, delivered to the behavior's {@link SignalHandler}. */
-public sealed interface ReplicaSignal {
+public sealed interface ReplicaSignal extends Signal {
     /**
      * The replica has applied all entries that its log held at startup, or the entries that the leader replaced them
      * with.

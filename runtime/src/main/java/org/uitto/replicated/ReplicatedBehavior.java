@@ -1,5 +1,11 @@
 package org.uitto.replicated;
 
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.TypedActorContext;
+import org.apache.pekko.actor.typed.internal.BehaviorImpl;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * A replicated state machine, written like Pekko's {@code EventSourcedBehavior} and kept consistent across nodes by
  * Raft. The leader handles commands; the resulting events are replicated and applied by every node in the same order.
@@ -9,12 +15,16 @@ package org.uitto.replicated;
  * handler may change it in place; see docs/guide/behaviors.md for the limits. Command handlers, effects and signal
  * handlers run on one thread at a time.
  *
+ * <p>It is a Pekko {@link Behavior}, so that a factory method can return it as one, but it is started with
+ * {@code Raft.start} or {@code ClusterSharding.init} and not spawned. Code that is ported from Pekko extends
+ * {@link EventSourcedBehavior}.
+ *
  * @param <Command> the command type; its classes must be known to Pekko Serialization, and each may have at most one
  *     {@code ActorRef} to reply to
  * @param <Event> the type of the replicated events; its classes must be known to Pekko Serialization
  * @param <State> the state type; preferably immutable, so that it needs no copy
  */
-public abstract class ReplicatedBehavior<Command, Event, State> {
+public abstract class ReplicatedBehavior<Command, Event, State> extends BehaviorImpl.DeferredBehavior<Command> {
     private final EffectFactory<Event, State> effects = new EffectFactory<>();
 
     /** Returns the state before the first event. */
@@ -47,22 +57,33 @@ public abstract class ReplicatedBehavior<Command, Event, State> {
 
     /** Returns the factory for the effects of a command handler. */
     @SuppressWarnings("MethodName") // The same name as in EventSourcedBehavior.
-    protected final EffectFactory<Event, State> Effect() {
+    public EffectFactory<Event, State> Effect() {
         return effects;
     }
 
     /** Returns a new, empty command handler builder. */
-    protected final CommandHandlerBuilder<Command, Event, State> newCommandHandlerBuilder() {
+    protected CommandHandlerBuilder<Command, Event, State> newCommandHandlerBuilder() {
         return new CommandHandlerBuilder<>();
     }
 
     /** Returns a new, empty event handler builder. */
-    protected final EventHandlerBuilder<State, Event> newEventHandlerBuilder() {
+    protected EventHandlerBuilder<State, Event> newEventHandlerBuilder() {
         return new EventHandlerBuilder<>();
     }
 
     /** Returns a new, empty signal handler builder. */
-    protected final SignalHandler.Builder<State> newSignalHandlerBuilder() {
+    protected SignalHandler.Builder<State> newSignalHandlerBuilder() {
         return new SignalHandler.Builder<>();
+    }
+
+    /** Called by Pekko when this behavior is started in an actor context. Not for users. */
+    @InternalApi
+    @Override
+    public final Behavior<Command> apply(TypedActorContext<Command> context) {
+        if (context instanceof Inside.BehaviorCollector collector) {
+            collector.collect(this);
+            return Behaviors.ignore();
+        }
+        return Engine.get().spawned(this, context);
     }
 }

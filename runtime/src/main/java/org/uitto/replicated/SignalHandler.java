@@ -4,15 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.Signal;
 
 /** Handles the {@linkplain ReplicaSignal signals} of a replica. */
 public final class SignalHandler<State> {
-    private record Case<State>(Class<? extends ReplicaSignal> signal, BiConsumer<State, ReplicaSignal> handler) {}
+    private record Case<State>(Class<?> signal, BiConsumer<State, ReplicaSignal> handler) {}
 
     private final List<Case<State>> cases;
 
     private SignalHandler(List<Case<State>> cases) {
         this.cases = List.copyOf(cases);
+    }
+
+    /** Returns a handler that ignores all signals. */
+    public static <State> SignalHandler<State> empty() {
+        return new SignalHandler<>(List.of());
     }
 
     /** Returns a handler that passes the state through {@code mapping} before each case. */
@@ -33,20 +39,24 @@ public final class SignalHandler<State> {
     }
 
     /** Returns the signal types that have a case. */
-    List<Class<? extends ReplicaSignal>> signals() {
-        return cases.stream().<Class<? extends ReplicaSignal>>map(Case::signal).toList();
+    List<Class<?>> signals() {
+        return cases.stream().<Class<?>>map(Case::signal).toList();
     }
 
     /** Builds a signal handler from cases. The first matching case handles a signal. */
-    public static final class Builder<State> {
+    public static class Builder<State> {
         private final List<Case<State>> cases = new ArrayList<>();
 
         Builder() {}
 
         /** Runs {@code handler} with the committed state for each signal of the given type. */
-        public <S extends ReplicaSignal> Builder<State> onSignal(Class<S> signal, BiConsumer<State, S> handler) {
-            cases.add(new Case<>(signal, (state, received) -> handler.accept(state, signal.cast(received))));
+        public <S extends Signal> Builder<State> onSignal(Class<S> signal, BiConsumer<State, S> handler) {
+            add(signal, (state, received) -> handler.accept(state, signal.cast(received)));
             return this;
+        }
+
+        void add(Class<?> signal, BiConsumer<State, ReplicaSignal> handler) {
+            cases.add(new Case<>(signal, handler));
         }
 
         /** Builds a handler from the cases added so far. Other signals are ignored. */

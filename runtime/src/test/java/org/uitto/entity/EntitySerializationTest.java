@@ -120,10 +120,9 @@ class EntitySerializationTest {
     @Test
     void timersPrecedeTheStateOfTheirEntity() throws KryoSerializationException {
         Entities timed = two().with(
-                        1,
-                        "a",
-                        two().find(1, "a"),
-                        new EntityRecordWithTimers(new Purse.Coins("a", 1, false), new long[] {7, 5, 8, 3}));
+                        1, "a", two().find(1, "a"), EntityRecord.of(new Purse.Coins("a", 1, false), new long[] {
+                            7, 5, 8, 3
+                        }));
         byte[] bytes = codec.toBytes(timed);
         Entities read = (Entities) codec.fromBytes(227, bytes, 0, bytes.length);
 

@@ -6,6 +6,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,13 +45,13 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
         protected Declarations computeValue(Class<?> behavior) {
             boolean hasTimers = false;
             boolean hasSignalHandler = false;
-            Type base = behavior;
+            Map<Type, Type> arguments = new HashMap<>();
             for (Class<?> type = behavior; type != ReplicatedBehavior.class; type = type.getSuperclass()) {
                 hasTimers |= declares(type, "timers", Timers.class);
                 hasSignalHandler |= declares(type, "signalHandler", SignalHandler.class);
-                base = type.getGenericSuperclass();
+                bindArguments(type, arguments);
             }
-            return new Declarations(argument(base, 1), argument(base, 2), hasTimers, hasSignalHandler);
+            return new Declarations(argument(arguments, 1), argument(arguments, 2), hasTimers, hasSignalHandler);
         }
 
         private boolean declares(Class<?> type, String name, Class<?> returned) {
@@ -58,10 +59,20 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
                     .anyMatch(method -> method.getName().equals(name) && method.getReturnType() == returned);
         }
 
-        private DeclaredType argument(Type base, int index) {
-            return base instanceof ParameterizedType generic
-                    ? DeclaredType.of(generic.getActualTypeArguments()[index])
-                    : DeclaredType.UNKNOWN;
+        /** Adds the types that {@code type} passes to the type parameters of its superclass. */
+        private void bindArguments(Class<?> type, Map<Type, Type> arguments) {
+            if (type.getGenericSuperclass() instanceof ParameterizedType generic) {
+                Type[] passed = generic.getActualTypeArguments();
+                for (int i = 0; i < passed.length; i++) {
+                    arguments.put(
+                            type.getSuperclass().getTypeParameters()[i], arguments.getOrDefault(passed[i], passed[i]));
+                }
+            }
+        }
+
+        private DeclaredType argument(Map<Type, Type> arguments, int index) {
+            Type argument = arguments.get(ReplicatedBehavior.class.getTypeParameters()[index]);
+            return argument == null ? DeclaredType.UNKNOWN : DeclaredType.of(argument);
         }
     };
 

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.behavior;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -10,10 +11,13 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.state.DurableStateBehavior;
 
 /**
  * A behavior that runs inside a hosting behavior, such as an entity. Translates its effects into effects of the host.
@@ -21,7 +25,15 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
  */
 public final class NestedBehaviorAdapter<Command, Event, State> {
     /** Maps the results of the hosted behavior to the host's events. */
-    public interface Host<Event, State, WholeEvent> {
+    public interface Host<State, WholeEvent> {
+        /** Returns the sequence number of the last event before the command; 0 if there is none. */
+        long lastSequenceNr();
+
+        /** Returns the persistence id that need not be stored with the events. */
+        default String defaultPersistenceId() {
+            return "";
+        }
+
         /** Returns whether {@code state} is final, so that the next event is applied to the empty state. */
         boolean isFinal(State state);
 
@@ -31,7 +43,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
          * @param before the state before the event
          * @param after the state after it
          */
-        WholeEvent wrap(Event event, State before, State after);
+        WholeEvent wrap(NumberedEvent event, State before, State after);
 
         /**
          * Returns an additional host event to persist after the events that lead to {@code after}, if one is needed.
@@ -46,6 +58,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     private final DefensiveCopyBehavior<Command, Event, State> behavior;
     private final EventHandler<State, Event> eventHandler;
     private final @Nullable SignalHandler<State> signalHandler;
+    private final @Nullable StoredFormAdapter<Event, State> storedForm;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
 
     /** Wraps {@code behavior}, which must not be used elsewhere. */
@@ -56,9 +69,58 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     /** Wraps {@code own} with the guard that all behaviors of the host share. */
     public NestedBehaviorAdapter(ReplicatedBehavior<Command, Event, State> own, MutableStateCopier guard) {
         this.behavior = new DefensiveCopyBehavior<>(own, guard, false);
+        this.storedForm = storedFormOf(own);
         this.emptyState = Inside.emptyState(behavior);
         this.eventHandler = Inside.eventHandler(behavior);
         this.signalHandler = behavior.hasSignalHandler() ? Inside.signalHandler(behavior) : null;
+    }
+
+    private static <Event, State> @Nullable StoredFormAdapter<Event, State> storedFormOf(
+            ReplicatedBehavior<?, Event, State> behavior) {
+        return behavior instanceof PersistentBehavior<?, Event, State> persistent
+                ? new StoredFormAdapter<>(persistent)
+                : null;
+    }
+
+    /** Returns whether it is a {@link PersistentBehavior}, which relies on the metadata of its events. */
+    public boolean isPersistentBehavior() {
+        return storedForm != null;
+    }
+
+    /** Returns whether its events are its states. */
+    public boolean isDurableState() {
+        return DurableStateBehavior.class.isAssignableFrom(behavior.guardedClass());
+    }
+
+    /** Sets the sequence number that the next call of a handler sees. */
+    public void setSequenceNr(long sequenceNr) {
+        if (storedForm != null) {
+            storedForm.setSequenceNr(sequenceNr);
+        }
+    }
+
+    /** Returns the stored form of {@code event}; see {@link Host#defaultPersistenceId()}. */
+    public NumberedEvent toStored(Event event, long sequenceNr, String defaultPersistenceId) {
+        return storedForm == null
+                ? NumberedEvent.of(sequenceNr, event)
+                : storedForm.toStored(event, sequenceNr, defaultPersistenceId);
+    }
+
+    /** Returns the events that the event handler gets for {@code stored}. */
+    @SuppressWarnings("unchecked")
+    public List<Event> eventsOf(NumberedEvent stored) {
+        return storedForm == null ? List.of((Event) stored.event()) : storedForm.eventsOf(stored);
+    }
+
+    /** Returns the stored form of {@code state}. */
+    public Object toSnapshot(State state) {
+        return storedForm == null ? state : storedForm.toSnapshot(state);
+    }
+
+    /** Returns the state whose stored form is {@code stored}. */
+    @SuppressWarnings("unchecked")
+    public State fromSnapshot(Object stored) {
+        return storedForm == null ? (State) stored : storedForm.fromSnapshot(stored);
     }
 
     /** Declares the final states: an event after one is applied to the empty state. */
@@ -77,8 +139,17 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     }
 
     /** Returns the state after {@code event}. */
-    public State apply(State state, Event event) {
-        return eventHandler.apply(state, event);
+    @SuppressWarnings("unchecked")
+    public State apply(State state, NumberedEvent event) {
+        if (storedForm == null) {
+            return eventHandler.apply(state, (Event) event.event());
+        }
+        storedForm.setSequenceNr(event.sequenceNr());
+        State after = state;
+        for (Event each : storedForm.eventsOf(event)) {
+            after = eventHandler.apply(after, each);
+        }
+        return after;
     }
 
     /** Returns its timers; empty if the behavior never has any. */
@@ -87,7 +158,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     }
 
     /** Returns the signal types that it handles. */
-    public List<Class<? extends ReplicaSignal>> signals() {
+    public List<Class<?>> signals() {
         return signalHandler == null ? List.of() : Inside.signals(signalHandler);
     }
 
@@ -104,36 +175,46 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
      * @param first runs before the other side effects, once everything that the handler saw is committed
      */
     public <WholeEvent, W> Effect<WholeEvent, W> handle(
-            State state, Command command, Host<Event, State, WholeEvent> host, Optional<Runnable> first) {
+            State state, Command command, Host<State, WholeEvent> host, Optional<Runnable> first) {
         if (commandHandler == null) {
             commandHandler = Inside.commandHandler(behavior); // Created lazily, because followers never need it.
         }
+        long sequenceNr = host.lastSequenceNr();
+        setSequenceNr(sequenceNr);
         Effect<Event, State> effect = commandHandler.apply(state, command);
         State after = state;
         List<Event> own = Inside.events(effect);
         List<WholeEvent> events = new ArrayList<>(own.size() + 1);
         for (Event event : own) {
             State before = host.isFinal(after) ? emptyState : after;
-            after = eventHandler.apply(before, event);
-            events.add(host.wrap(event, before, after));
+            NumberedEvent stored = toStored(event, ++sequenceNr, host.defaultPersistenceId());
+            after = apply(before, stored);
+            events.add(host.wrap(stored, before, after));
         }
         host.additionalEvent(after).ifPresent(events::add);
         List<PostCommitSideEffect<State>> ownSteps = Inside.steps(effect);
         List<PostCommitSideEffect<W>> steps = new ArrayList<>(ownSteps.size() + 1);
         first.ifPresent(run -> steps.add(new PostCommitSideEffect.Run<>(hostState -> run.run())));
         for (PostCommitSideEffect<State> step : ownSteps) {
-            steps.add(wrap(step, after, host));
+            steps.add(wrap(step, after, sequenceNr, host));
         }
         return Inside.effect(events, steps);
     }
 
-    private static <State, W> PostCommitSideEffect<W> wrap(
-            PostCommitSideEffect<State> step, State after, Host<?, ?, ?> host) {
+    private <W> PostCommitSideEffect<W> wrap(
+            PostCommitSideEffect<State> step, State after, long sequenceNr, Host<?, ?> host) {
         if (step instanceof PostCommitSideEffect.Run<State> run) {
-            return new PostCommitSideEffect.Run<>(hostState -> run.callback().accept(after));
+            return new PostCommitSideEffect.Run<>(hostState -> {
+                setSequenceNr(sequenceNr);
+                run.callback().accept(after);
+            });
         } else if (step instanceof PostCommitSideEffect.Reply<State> reply) {
-            return new PostCommitSideEffect.Reply<>(
-                    reply.replyTo(), hostState -> reply.message().apply(after));
+            return new PostCommitSideEffect.Reply<>(reply.replyTo(), hostState -> {
+                setSequenceNr(sequenceNr);
+                return reply.message().apply(after);
+            });
+        } else if (step instanceof PostCommitSideEffect.Unhandled<State> unhandled) {
+            return new PostCommitSideEffect.Unhandled<>(unhandled.reason());
         }
         return new PostCommitSideEffect.Run<>(hostState -> host.stop());
     }
@@ -142,6 +223,20 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
      * Returns instructions to make {@code behavior} serializable as a hosted behavior; empty if no problem was found.
      */
     public static Optional<String> missingClasses(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
-        return BehaviorSerializabilityCheck.missingForHosted(system, behavior);
+        StoredFormAdapter<?, ?> storedForm = storedFormOf(behavior);
+        return storedForm != null && storedForm.hasAdapters()
+                ? Optional.empty() // The stored classes are not declared.
+                : BehaviorSerializabilityCheck.missingForHosted(system, behavior);
+    }
+
+    /** Returns whether {@code behavior} overrides {@code tagsFor}, or is a durable state behavior with a tag. */
+    public static boolean hasTags(ReplicatedBehavior<?, ?, ?> behavior) {
+        if (behavior instanceof DurableStateBehavior<?, ?> durable) {
+            return !durable.tag().isEmpty();
+        }
+        return behavior instanceof PersistentBehavior
+                && Arrays.stream(behavior.getClass().getMethods())
+                        .anyMatch(method -> method.getName().equals("tagsFor")
+                                && method.getDeclaringClass() != PersistentBehavior.class);
     }
 }

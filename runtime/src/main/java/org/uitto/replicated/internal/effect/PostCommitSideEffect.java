@@ -21,4 +21,7 @@ public sealed interface PostCommitSideEffect<State> {
 
     /** Stops the replica. */
     record Stop<State>() implements PostCommitSideEffect<State> {}
+
+    /** Fails the sender's ask, unless another step replies to it. */
+    record Unhandled<State>(String reason) implements PostCommitSideEffect<State> {}
 }

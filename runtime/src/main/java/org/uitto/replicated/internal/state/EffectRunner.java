@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,15 @@ final class EffectRunner<Event, State> {
         return Optional.empty();
     }
 
+    /** Returns whether {@code effect} has no side effect, and no ask to fail. */
+    static boolean hasNothingToRun(CommandOrigin origin, Effect<?, ?> effect) {
+        List<?> steps = Inside.steps(effect);
+        return steps.isEmpty()
+                || (steps.size() == 1
+                        && steps.get(0) instanceof PostCommitSideEffect.Unhandled
+                        && origin.replyTo().isEmpty());
+    }
+
     private boolean isReplyTo(CommandOrigin origin, PostCommitSideEffect<State> step) {
         return step instanceof PostCommitSideEffect.Reply<State> reply
                 && Objects.equals(reply.replyTo(), origin.replyTo().orElse(null));
@@ -53,11 +63,14 @@ final class EffectRunner<Event, State> {
     CommandResult run(HandledCommand<Event, State> handled) {
         @Nullable CommandResult result = handled.reply.orElse(null);
         boolean replied = false;
+        String unhandledReason = null;
         for (PostCommitSideEffect<State> step : Inside.steps(handled.effect)) {
             try {
                 if (!replied && isReplyTo(handled.origin, step)) {
                     replied = true;
                     result = result == null ? readOnlyReply(handled, (PostCommitSideEffect.Reply<State>) step) : result;
+                } else if (step instanceof PostCommitSideEffect.Unhandled<State> unhandled) {
+                    unhandledReason = unhandled.reason();
                 } else {
                     run(step, handled.stateAfter);
                 }
@@ -68,6 +81,9 @@ final class EffectRunner<Event, State> {
             }
         }
         CommandOrigin origin = handled.origin;
+        if (result == null && unhandledReason != null && origin.replyTo().isPresent()) {
+            return new Failed(origin.number(), origin.header().attempt(), Failure.REJECTED, unhandledReason);
+        }
         return result == null ? new Done(origin.number(), origin.header().attempt()) : result;
     }
 

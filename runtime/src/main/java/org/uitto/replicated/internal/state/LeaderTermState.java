@@ -348,7 +348,7 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<CommandResult> result) {
-        if (Inside.steps(effect).isEmpty() && result.isEmpty()) {
+        if (EffectRunner.hasNothingToRun(origin, effect) && result.isEmpty()) {
             respond(origin, new Done(origin.number(), origin.header().attempt()));
             return;
         }

@@ -1,0 +1,26 @@
+package org.uitto.replicated;
+
+import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * An event of an entity in its stored form, with its metadata. Storing it needs protocol version 3.
+ *
+ * @param sequenceNr from 1; 0 if the event has no number
+ * @param tags sorted
+ * @param manifest the manifest for the behavior's event adapter; may be empty
+ * @param persistenceId empty if it consists of the entity's type and id
+ * @param event the result of the behavior's event adapter
+ */
+@InternalApi
+public record NumberedEvent(long sequenceNr, List<String> tags, String manifest, String persistenceId, Object event) {
+    /** Returns an event without other metadata than its number. */
+    public static NumberedEvent of(long sequenceNr, Object event) {
+        return new NumberedEvent(sequenceNr, List.of(), "", "", event);
+    }
+
+    /** Returns {@code other} with the metadata of this event. */
+    public NumberedEvent withEvent(Object other) {
+        return new NumberedEvent(sequenceNr, tags, manifest, persistenceId, other);
+    }
+}

@@ -1,0 +1,46 @@
+package org.uitto.replicated;
+
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.persistence.typed.RecoveryCompleted$;
+
+/**
+ * Builds a {@link SignalHandler} for {@linkplain ReplicaSignal replica signals} and the signals of Pekko Persistence. Of the latter, only
+ * {@code RecoveryCompleted} is ever delivered.
+ */
+public final class SignalHandlerBuilder<State> extends SignalHandler.Builder<State> {
+    private static final List<Signal> RECOVERY_SIGNALS =
+            List.of(RecoveryCompleted$.MODULE$, org.apache.pekko.persistence.typed.state.RecoveryCompleted$.MODULE$);
+
+    private SignalHandlerBuilder() {}
+
+    /** Returns a new, empty builder. */
+    public static <State> SignalHandlerBuilder<State> builder() {
+        return new SignalHandlerBuilder<>();
+    }
+
+    @Override
+    public <S extends Signal> SignalHandlerBuilder<State> onSignal(Class<S> signal, BiConsumer<State, S> handler) {
+        for (Signal recovered : RECOVERY_SIGNALS) {
+            if (signal.isInstance(recovered)) {
+                add(
+                        ReplicaSignal.RecoveryCompleted.class,
+                        (state, received) -> handler.accept(state, signal.cast(recovered)));
+                return this;
+            }
+        }
+        super.onSignal(signal, handler);
+        return this;
+    }
+
+    /** Runs {@code handler} for each signal that equals {@code signal}, such as {@code RecoveryCompleted.instance()}. */
+    public <S extends Signal> SignalHandlerBuilder<State> onSignal(S signal, Consumer<State> handler) {
+        return onSignal(signal.getClass(), (state, received) -> {
+            if (signal.equals(received)) {
+                handler.accept(state);
+            }
+        });
+    }
+}

@@ -1,0 +1,68 @@
+package org.uitto.replicated.internal.behavior;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.pekko.persistence.typed.EventAdapter;
+import org.apache.pekko.persistence.typed.NoOpEventAdapter;
+import org.apache.pekko.persistence.typed.SnapshotAdapter;
+import org.apache.pekko.persistence.typed.internal.NoOpSnapshotAdapter;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.PersistentBehavior;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Converts between the events and states of a {@link PersistentBehavior} and their stored forms. */
+final class StoredFormAdapter<Event, State> {
+    private final PersistentBehavior<?, Event, State> behavior;
+    private final EventAdapter<Event, Object> events;
+    private final SnapshotAdapter<State> snapshots;
+
+    @SuppressWarnings("unchecked") // fromJournal gets what a version of toJournal has returned.
+    StoredFormAdapter(PersistentBehavior<?, Event, State> behavior) {
+        this.behavior = behavior;
+        this.events = (EventAdapter<Event, Object>) behavior.eventAdapter();
+        this.snapshots = behavior.snapshotAdapter();
+    }
+
+    /** Returns whether the behavior has an event adapter or a snapshot adapter. */
+    boolean hasAdapters() {
+        return adaptsEvents() || !(snapshots instanceof NoOpSnapshotAdapter);
+    }
+
+    private boolean adaptsEvents() {
+        return !(events instanceof NoOpEventAdapter);
+    }
+
+    void setSequenceNr(long sequenceNr) {
+        Inside.setSequenceNr(behavior, sequenceNr);
+    }
+
+    /** @param defaultId the persistence id that need not be stored */
+    NumberedEvent toStored(Event event, long sequenceNr, String defaultId) {
+        Set<String> tags = behavior.tagsFor(event);
+        String id = behavior.persistenceId().id();
+        return new NumberedEvent(
+                sequenceNr,
+                tags.size() > 1 ? tags.stream().sorted().toList() : List.copyOf(tags),
+                Objects.requireNonNullElse(events.manifest(event), ""),
+                id.equals(defaultId) ? "" : id,
+                Objects.requireNonNull(events.toJournal(event), "toJournal of the event adapter returned null"));
+    }
+
+    @SuppressWarnings("unchecked")
+    List<Event> eventsOf(NumberedEvent stored) {
+        return adaptsEvents()
+                ? CollectionConverters.asJava(
+                        events.fromJournal(stored.event(), stored.manifest()).events())
+                : List.of((Event) stored.event());
+    }
+
+    Object toSnapshot(State state) {
+        return Objects.requireNonNull(snapshots.toJournal(state), "toJournal of the snapshot adapter returned null");
+    }
+
+    State fromSnapshot(Object stored) {
+        return snapshots.fromJournal(stored);
+    }
+}

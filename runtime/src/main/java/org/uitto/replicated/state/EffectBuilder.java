@@ -1,0 +1,37 @@
+package org.uitto.replicated.state;
+
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** An effect without a reply so far. Adding one gives a {@link ReplyEffect}. Immutable. */
+public final class EffectBuilder<State> extends Effect<State> {
+    EffectBuilder(org.uitto.replicated.Effect<State, State> effect) {
+        super(effect);
+    }
+
+    @Override
+    public <S extends State> EffectBuilder<State> thenRun(Consumer<S> callback) {
+        return new EffectBuilder<>(super.thenRun(callback));
+    }
+
+    @Override
+    public EffectBuilder<State> thenRun(Runnable callback) {
+        return new EffectBuilder<>(super.thenRun(callback));
+    }
+
+    @Override
+    public EffectBuilder<State> thenStop() {
+        return new EffectBuilder<>(super.thenStop());
+    }
+
+    @Override
+    public <R> ReplyEffect<State> thenReply(ActorRef<? super R> replyTo, Function<State, R> message) {
+        return new ReplyEffect<>(super.thenReply(replyTo, message));
+    }
+
+    @Override
+    public ReplyEffect<State> thenNoReply() {
+        return new ReplyEffect<>(super.thenNoReply());
+    }
+}

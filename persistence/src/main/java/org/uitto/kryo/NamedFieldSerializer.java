@@ -10,10 +10,13 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.objenesis.ObjenesisStd;
+import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RecordField;
@@ -35,6 +38,15 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     /** The fields whose type may not accept every value that was written under their name. */
     private final Field[] checkedFields;
 
+    /** Which fields hold lazy values of Scala. These are written as not yet computed, so that equal objects have equal bytes. */
+    private final BitSet lazyFields = new BitSet();
+
+    /** An object whose fields were never assigned; created with the first write of a lazy value. */
+    private @Nullable Object blank;
+
+    /** The instance of a Scala {@code object}, which replaces what was read; null for any other class. */
+    private final @Nullable T module;
+
     private boolean isSingletonResolved;
     private @Nullable T singleton;
 
@@ -55,6 +67,10 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                 .filter(field -> !field.getType().isPrimitive() && !COMMON.contains(field.getType()))
                 .toArray(Field[]::new);
         this.plans = new ReadPlanCache(type, schema, kryo.readContext(), table);
+        this.module = type.cast(ScalaClasses.moduleOf(type));
+        for (int i = 0; i < getFields().length; i++) {
+            lazyFields.set(i, ScalaClasses.isLazyVal(getFields()[i].getField()));
+        }
     }
 
     /**
@@ -90,7 +106,16 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     @Override
     public void write(Kryo kryo, Output output, T object) {
         collector.collect(handle);
-        super.write(kryo, output, object);
+        if (lazyFields.isEmpty()) {
+            super.write(kryo, output, object);
+            return;
+        } else if (blank == null) {
+            blank = new ObjenesisStd(false).newInstance(object.getClass());
+        }
+        CachedField[] fields = getFields();
+        for (int i = 0; i < fields.length; i++) {
+            fields[i].write(output, lazyFields.get(i) ? blank : object);
+        }
     }
 
     @Override
@@ -100,7 +125,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         for (Field field : checkedFields) {
             checkType(field, object);
         }
-        return object;
+        return module == null ? object : module;
     }
 
     private T readByName(Kryo kryo, Input input, Class<? extends T> type, SchemaFieldMapping plan) {

@@ -2,11 +2,15 @@ package org.uitto.kryo;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
@@ -27,7 +31,14 @@ final class RegistrationHints {
     }
 
     String hintFor(Class<?> type) {
-        if (!hasStableName(type)) {
+        if (ScalaClasses.isEnumConstant(type)) {
+            return hintFor(type.getSuperclass());
+        } else if (type.getName().startsWith("scala.collection.")) {
+            return "This Scala collection is a view, is lazy or holds a function, such as the default of a map: copy it first, such"
+                    + " as with toVector or Map.empty ++ map.";
+        } else if (ScalaClasses.isOfLibrary(type) && Comparator.class.isAssignableFrom(type)) {
+            return "This ordering is made from functions: declare an object that extends Ordering instead, and register it.";
+        } else if (!hasStableName(type)) {
             return "An anonymous, local or lambda class cannot be registered, because other nodes could not read back its"
                     + " values: use a named class, preferably a record.";
         } else if (Throwable.class.isAssignableFrom(type)) {
@@ -35,7 +46,7 @@ final class RegistrationHints {
                     + " record of your own.";
         }
         boolean accepted = isRegistrable(type);
-        String line = line("\"" + type.getTypeName() + "\" = " + table.freeId());
+        String line = line(withScalaCases(List.of(type)));
         if (type.getName().startsWith("java.") && isContainer(type)) {
             return "Copy it to an immutable collection or another built-in type first, such as with "
                     + (Map.class.isAssignableFrom(type) ? "Map" : Set.class.isAssignableFrom(type) ? "Set" : "List")
@@ -52,23 +63,37 @@ final class RegistrationHints {
      * for each of the others.
      */
     String hintFor(Collection<Class<?>> types) {
-        List<String> ids = new ArrayList<>();
+        List<Class<?>> ids = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        int id = table.freeId();
         for (Class<?> type : types) {
             if (isRegistrable(type)) {
-                ids.add("\"" + type.getTypeName() + "\" = " + id++);
+                ids.add(type);
             } else {
                 others.add(type.getTypeName() + ": " + hintFor(type));
             }
         }
         if (!ids.isEmpty()) {
-            others.add(0, line(String.join(", ", ids)));
+            others.add(0, line(withScalaCases(ids)));
         }
         return String.join(" ", others);
     }
 
-    private static String line(String ids) {
+    /** Adds the unregistered Scala cases that are declared with these classes, so that one line covers a sealed trait. */
+    private Set<Class<?>> withScalaCases(List<Class<?>> types) {
+        Set<Class<?>> all = new LinkedHashSet<>(types);
+        types.stream()
+                .flatMap(type -> ScalaClasses.declaredWith(type).stream())
+                .filter(type -> table.of(type) == null && isRegistrable(type))
+                .forEach(all::add);
+        return all;
+    }
+
+    private String line(Set<Class<?>> types) {
+        StringJoiner ids = new StringJoiner(", ");
+        int id = table.freeId();
+        for (Class<?> type : types) {
+            ids.add("\"" + type.getTypeName() + "\" = " + id++);
+        }
         return "Add to the configuration of every node: uitto.kryo.registrations { " + ids + " }";
     }
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.ThirdPartyCollectionType;
 import org.uitto.kryo.internal.builtin.CollectionSerializer;
 import org.uitto.kryo.internal.builtin.MapSerializer;
@@ -165,7 +166,10 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     }
 
     private void requireConcrete(Class<?> type, int id) {
-        boolean abstractClass = Modifier.isAbstract(type.getModifiers()) && !type.isArray() && !type.isEnum();
+        boolean abstractClass = Modifier.isAbstract(type.getModifiers())
+                && !type.isArray()
+                && !type.isEnum()
+                && !ScalaClasses.hasConstants(type);
         if (abstractClass || type.isPrimitive()) {
             throw new ConfigurationException(origin + ": " + type.getName() + " = " + id
                     + " is refused: the class has no direct instances. Register the classes that extend it"

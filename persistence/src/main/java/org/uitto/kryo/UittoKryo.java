@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.builtin.ArraySerializer;
 import org.uitto.kryo.internal.builtin.CanonicalOrder;
 import org.uitto.kryo.internal.builtin.CollectionSerializer;
@@ -176,6 +177,9 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         }
         if (type.isEnum()) {
             return withSchema(type, ClassSchema.Form.CONSTANT, new EnumByNameSerializer(type, schemas.idOf(type)));
+        }
+        if (ScalaClasses.hasConstants(type)) {
+            return withSchema(type, ClassSchema.Form.CONSTANT, new ScalaConstantSerializer(type, schemas.idOf(type)));
         }
         if (type.isArray()) {
             return withSchema(type, ClassSchema.Form.ROW, new ArraySerializer(type, limits.counts()));

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import scala.Option;
 
@@ -98,6 +99,7 @@ final class UnregisteredClassFinder {
     /** Returns whether the values of this type have exactly this class. */
     private static boolean isExact(Class<?> type) {
         return type.isEnum()
+                || ScalaClasses.hasConstants(type)
                 || Modifier.isFinal(type.getModifiers()); // An array class is final if its element class is.
     }
 
@@ -111,7 +113,8 @@ final class UnregisteredClassFinder {
                 for (Field field : holder.getDeclaredFields()) {
                     boolean isWritten = !Modifier.isStatic(field.getModifiers())
                             && !Modifier.isTransient(field.getModifiers())
-                            && !field.isSynthetic();
+                            && !field.isSynthetic()
+                            && !ScalaClasses.isLazyVal(field);
                     if (isWritten) {
                         visit(field.getGenericType());
                     }

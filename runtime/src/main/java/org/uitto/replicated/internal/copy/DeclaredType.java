@@ -38,8 +38,9 @@ public record DeclaredType(boolean isImmutable, List<DeclaredType> arguments) {
                     Arrays.stream(generic.getActualTypeArguments())
                             .map(argument -> of(argument, enclosing))
                             .toList());
-            boolean isContainer =
-                    LibraryTypeClassifier.isPersistentCollection(raw) || LibraryTypeClassifier.isUnmodifiable(raw);
+            boolean isContainer = LibraryTypeClassifier.isPersistentCollection(raw)
+                    || LibraryTypeClassifier.isUnmodifiable(raw)
+                    || raw.getName().matches("scala\\.(Option|util\\.Either|Tuple\\d+)");
             return (isContainer ? declared.hasImmutableElements() : isImmutable(raw, enclosing)) ? IMMUTABLE : declared;
         }
         return type instanceof Class<?> plain && isImmutable(plain, enclosing) ? IMMUTABLE : UNKNOWN;
@@ -57,8 +58,8 @@ public record DeclaredType(boolean isImmutable, List<DeclaredType> arguments) {
         }
         enclosing.add(type);
         boolean isImmutable = ClassFields.of(type).stream()
-                        .allMatch(field -> Modifier.isFinal(field.getModifiers())
-                                && of(field.getGenericType(), enclosing).isImmutable)
+                        .allMatch(field ->
+                                ClassFields.isFinal(field) && of(field.getGenericType(), enclosing).isImmutable)
                 && (!type.isSealed()
                         || Arrays.stream(type.getPermittedSubclasses()).allMatch(each -> isImmutable(each, enclosing)));
         enclosing.remove(type);

@@ -85,12 +85,12 @@ public final class TypeLayout {
                 .toArray(DeclaredType[]::new);
         isMutable = switch (kind) {
             case VALUE, UNMODIFIABLE, PERSISTENT -> false;
-            case OBJECT -> Arrays.stream(fields).anyMatch(field -> !Modifier.isFinal(field.getModifiers()));
+            case OBJECT -> Arrays.stream(fields).anyMatch(field -> !ClassFields.isFinal(field));
             default -> true;
         };
         isCache = new boolean[fields.length];
         for (int i = 0; i < fields.length; i++) {
-            isCache[i] = Modifier.isTransient(fields[i].getModifiers()) || isLazyVal(fields[i]);
+            isCache[i] = Modifier.isTransient(fields[i].getModifiers());
         }
         canonicalConstructor = isObject && type.isRecord() ? canonicalConstructorOf(type) : null;
         instantiator = isObject && !type.isRecord() ? new ObjenesisStd(false).getInstantiatorOf(type) : null;
@@ -122,14 +122,6 @@ public final class TypeLayout {
             return Kind.OBJECT;
         }
         return ThirdPartyCollectionType.of(type) != null ? Kind.LIBRARY : Kind.OPAQUE;
-    }
-
-    /** Scala initializes such a field on first use, which is no change of the value. */
-    private static boolean isLazyVal(Field field) {
-        return field.getName().matches("bitmap\\$.*|.*\\$lzy\\d+")
-                || (!field.getDeclaringClass().isRecord()
-                        && Arrays.stream(field.getDeclaringClass().getDeclaredMethods())
-                                .anyMatch(method -> method.getName().equals(field.getName() + "$lzycompute")));
     }
 
     /** Returns whether a superclass of the JDK has fields, which reflection cannot reach. */
@@ -171,7 +163,7 @@ public final class TypeLayout {
         return index < fields.length ? fields[index] : null;
     }
 
-    /** Returns whether a part is derived from the others: a transient field, or a lazy value of Scala. */
+    /** Returns whether a part is derived from the others: it is a transient field. */
     boolean isCacheAt(int index) {
         return index < isCache.length && isCache[index];
     }

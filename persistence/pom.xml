@@ -46,7 +46,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For the read journal only. -->
+      <!-- For org.uitto.journal.query only. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
       <optional>true</optional>
@@ -65,6 +65,8 @@
             <include>org/uitto/damage/DamagedEvents.java</include>
             <include>org/uitto/damage/package-info.java</include>
             <include>org/uitto/embedded/*.java</include>
+            <include>org/uitto/journal/query/javadsl/*.java</include>
+            <include>org/uitto/journal/query/scaladsl/*.java</include>
             <include>org/uitto/journal/segment/*Exception.java</include>
             <include>org/uitto/journal/segment/DataFile.java</include>
             <include>org/uitto/journal/segment/Directory.java</include>

@@ -1,12 +1,22 @@
 package org.uitto.journal;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.serialization.Serialization$;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.apache.pekko.util.ByteStringBuilder;
+import org.uitto.journal.segment.EventWrite;
 
 /**
  * An event as the journal stores it, with its payload still serialized.
@@ -67,11 +77,36 @@ public record EncodedEvent(
      * @param bytes the data from the buffer's position on; valid only as long as the record that it was read from
      */
     public record Content(int serializerId, String manifest, ByteBuffer bytes) {
+        /** The identifier of Pekko's serializer for byte arrays. */
+        private static final int BYTE_ARRAY_SERIALIZER = 4;
+
+        /** Returns the serialized form of a byte array. */
+        public static Content ofBytes(ByteBuffer bytes) {
+            return new Content(BYTE_ARRAY_SERIALIZER, "", bytes);
+        }
+
+        /** Serializes an object. Exceptions of its serializer propagate. */
+        public static Content serialize(ExtendedActorSystem system, Object object) {
+            return Serialization$.MODULE$.withTransportInformation(system, () -> {
+                Serializer serializer = SerializationExtension.get(system).findSerializerFor(object);
+                return new Content(
+                        serializer.identifier(),
+                        Serializers.manifestFor(serializer, object),
+                        ByteBuffer.wrap(serializer.toBinary(object)));
+            });
+        }
+
         /** Returns a copy of the bytes. */
         public byte[] toArray() {
             byte[] array = new byte[bytes.remaining()];
             bytes.duplicate().get(array);
             return array;
+        }
+
+        private void write(ByteStringBuilder target) {
+            target.putInt(serializerId, ByteOrder.BIG_ENDIAN);
+            writeString(target, manifest);
+            target.putInt(bytes.remaining(), ByteOrder.BIG_ENDIAN).putBytes(toArray());
         }
 
         private static Content read(ByteBuffer source) {
@@ -82,6 +117,38 @@ public record EncodedEvent(
             source.position(source.position() + length);
             return new Content(serializerId, manifest, content);
         }
+    }
+
+    /**
+     * Encodes this event, without its sender, as an atomic write.
+     *
+     * @param lastSequenceNr the last sequence number that the write occupies, inclusive
+     */
+    public EventWrite toWrite(String persistenceId, long lastSequenceNr) {
+        int flags = HAS_MANIFEST | (metadata.isPresent() ? HAS_METADATA : 0) | (tags.isEmpty() ? 0 : HAS_TAGS);
+        ByteStringBuilder bytes = new ByteStringBuilder()
+                .putByte(tags.isEmpty() ? VERSION : VERSION_WITH_TAGS)
+                .putByte((byte) flags)
+                .putInt(0, ByteOrder.BIG_ENDIAN)
+                .putLong(timestamp, ByteOrder.BIG_ENDIAN);
+        writeString(bytes, writerUuid);
+        writeString(bytes, adapterManifest);
+        metadata.ifPresent(content -> content.write(bytes));
+        payload.write(bytes);
+        if (!tags.isEmpty()) {
+            bytes.putInt(tags.size(), ByteOrder.BIG_ENDIAN);
+            tags.forEach(tag -> writeString(bytes, tag));
+        }
+        return new EventWrite(
+                persistenceId,
+                sequenceNr,
+                lastSequenceNr,
+                List.of(bytes.result().toArrayUnsafe()));
+    }
+
+    private static void writeString(ByteStringBuilder target, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        target.putInt(bytes.length, ByteOrder.BIG_ENDIAN).putBytes(bytes);
     }
 
     /**
@@ -117,19 +184,22 @@ public record EncodedEvent(
     }
 
     private static Set<String> readStrings(ByteBuffer bytes) {
-        Set<String> readStrings = new HashSet<>();
-        for (int left = bytes.getInt(); left > 0; left--) {
-            readStrings.add(readString(bytes));
+        int count = bytes.getInt();
+        if (count == 1) {
+            return Set.of(readString(bytes));
         }
-        return readStrings;
+        Set<String> strings = new HashSet<>();
+        for (int i = 0; i < count; i++) {
+            strings.add(readString(bytes));
+        }
+        return strings;
     }
 
     private static String readString(ByteBuffer bytes) {
         int length = bytes.getInt();
-        String readString = StandardCharsets.UTF_8
-                .decode(bytes.slice(bytes.position(), length))
-                .toString();
-        bytes.position(bytes.position() + length);
-        return readString;
+        Objects.checkFromIndexSize(0, length, bytes.remaining());
+        byte[] text = new byte[length];
+        bytes.get(text);
+        return new String(text, StandardCharsets.UTF_8);
     }
 }

@@ -171,7 +171,7 @@ final class EventCodec {
     }
 
     /** Deserializes an event, and reports a failure as a serialization problem rather than as corruption. */
-    private PersistentRepr deserializeOrThrow(String persistenceId, EncodedEvent event) {
+    PersistentRepr deserializeOrThrow(String persistenceId, EncodedEvent event) {
         try {
             return deserialize(persistenceId, event);
         } catch (Throwable thrown) {
@@ -201,7 +201,7 @@ final class EventCodec {
                 .orElse(deserialize);
     }
 
-    private Object object(EncodedEvent.Content content) {
+    Object object(EncodedEvent.Content content) {
         return Objects.requireNonNull(serialization
                 .deserialize(content.toArray(), content.serializerId(), content.manifest())
                 .get());

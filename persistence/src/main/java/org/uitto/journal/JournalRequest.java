@@ -3,6 +3,9 @@ package org.uitto.journal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.uitto.journal.segment.EventWrite;
 import org.uitto.journal.segment.JournalException;
 import org.uitto.journal.segment.RecordTooLargeException;
@@ -16,6 +19,14 @@ sealed interface JournalRequest {
 
     /** Fails the request. It was not executed, or its outcome is unknown. */
     void fail(Throwable cause);
+
+    /** Returns whether the request appends to the journal. */
+    default boolean isWrite() {
+        return false;
+    }
+
+    /** Adds the persistence ids to which the request appends. */
+    default void addWrittenIds(Set<String> ids) {}
 
     /** An encoded atomic write, or the reason why it could not be encoded. */
     sealed interface Prepared {}
@@ -47,6 +58,20 @@ sealed interface JournalRequest {
             return () -> promise.success(outcome);
         }
 
+        @Override
+        public boolean isWrite() {
+            return true;
+        }
+
+        @Override
+        public void addWrittenIds(Set<String> ids) {
+            for (Prepared prepared : writes) {
+                if (prepared instanceof Accepted accepted) {
+                    ids.add(accepted.write().persistenceId());
+                }
+            }
+        }
+
         /** Returns whether the actor must stop, rather than continue without this write. */
         private static boolean isFailure(Exception refused) {
             return refused instanceof JournalException && !(refused instanceof RecordTooLargeException);
@@ -55,6 +80,34 @@ sealed interface JournalRequest {
         @Override
         public void fail(Throwable cause) {
             promise.failure(cause);
+        }
+    }
+
+    /** An operation of a query or of the durable state store; see {@link JournalAccess#write}. */
+    record Task(
+            Optional<String> writtenId,
+            Function<SegmentStore, Optional<? extends Exception>> operation,
+            CompletableFuture<SegmentStore> result)
+            implements JournalRequest {
+        @Override
+        public Runnable stage(SegmentStore store) {
+            Optional<? extends Exception> refused = operation.apply(store);
+            return refused.isPresent() ? () -> fail(refused.get()) : () -> result.complete(store);
+        }
+
+        @Override
+        public boolean isWrite() {
+            return writtenId.isPresent();
+        }
+
+        @Override
+        public void addWrittenIds(Set<String> ids) {
+            writtenId.ifPresent(ids::add);
+        }
+
+        @Override
+        public void fail(Throwable cause) {
+            result.completeExceptionally(cause);
         }
     }
 

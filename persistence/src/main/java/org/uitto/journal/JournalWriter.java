@@ -39,6 +39,7 @@ final class JournalWriter {
     private final JournalWatch watch;
     private final Queue<JournalRequest> queue = new ConcurrentLinkedQueue<>();
     private final ReopenBackoff backoff = new ReopenBackoff(System::nanoTime);
+    private final CommitListeners listeners = new CommitListeners();
     private final Thread thread;
     private volatile CompletableFuture<SegmentStore> opened = new CompletableFuture<>();
     private volatile boolean isIdle;
@@ -74,6 +75,15 @@ final class JournalWriter {
     /** Returns the open store, for reading; fails if it cannot be opened. Reopening yields a new store. */
     CompletableFuture<SegmentStore> opened() {
         return opened;
+    }
+
+    CommitListeners listeners() {
+        return listeners;
+    }
+
+    /** Returns whether {@link #close} was called. A request that was queued before this returned false is completed. */
+    boolean isClosing() {
+        return isClosing;
     }
 
     /** Queues a request, which is completed after all earlier ones. */
@@ -112,6 +122,7 @@ final class JournalWriter {
     private Optional<Throwable> runOpen(Executor background) {
         try (SegmentStore store = opener.open(background)) {
             opened.complete(store);
+            listeners.onOpened();
             return serve(store);
         } catch (Throwable e) {
             // Catch everything, so that no caller waits for this thread forever.
@@ -136,8 +147,9 @@ final class JournalWriter {
                 }
                 long startNanos = System.nanoTime();
                 store.commit();
-                if (group.stream().anyMatch(JournalRequest.Write.class::isInstance)) {
+                if (group.stream().anyMatch(JournalRequest::isWrite)) {
                     watch.recordWrite(System.nanoTime() - startNanos);
+                    listeners.onCommitted(store, group);
                     if (backoff.onSuccess()) {
                         LOG.warn("The journal in {} is open again and accepts writes.", location);
                     }

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.dispatch.Futures;
+import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
@@ -22,9 +23,11 @@ import org.uitto.journal.segment.JournalRefusedException;
 import org.uitto.journal.segment.Replay;
 import org.uitto.journal.segment.SegmentStore;
 import org.uitto.journal.segment.StoredEvents;
+import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.FutureConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * A Pekko Persistence journal that stores events in segment files on a local disk (a write-ahead log). Acknowledged
@@ -45,6 +48,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
     private final String location;
     private final EventCodec codec;
     private final JournalWriter writer;
+    private final JournalAccess access;
     private final Executor replayDispatcher;
 
     /**
@@ -87,6 +91,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
                 opener,
                 context().dispatcher(),
                 JournalWatch.of(context().system()));
+        access = new JournalAccess(location, writer, codec);
     }
 
     /**
@@ -114,6 +119,14 @@ public final class SegmentJournal extends AsyncWriteJournal {
     }
 
     @Override
+    public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
+        return ReceiveBuilder.create()
+                .match(JournalAccess.Request.class, request -> request.reply().complete(access))
+                .build()
+                .onMessage();
+    }
+
+    @Override
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
         List<JournalRequest.Prepared> writes = new ArrayList<>();
         for (AtomicWrite message : messages) {
@@ -125,6 +138,12 @@ public final class SegmentJournal extends AsyncWriteJournal {
     }
 
     private JournalRequest.Prepared prepare(AtomicWrite message) {
+        if (ReservedIds.isQueryData(message.persistenceId())) {
+            return new JournalRequest.Rejected(
+                    new IllegalArgumentException(
+                            "Persistence id \"" + message.persistenceId()
+                                    + "\" is reserved for the journal's query index and durable states. Give the actor another id."));
+        }
         try {
             return new JournalRequest.Accepted(codec.encode(message));
         } catch (Exception e) {

@@ -1,6 +1,7 @@
 /**
  * A durable Pekko Persistence journal on a local disk, usable with or without the rest of Uitto.
  * {@link org.uitto.journal.SegmentJournal} is the plugin, and {@link org.uitto.journal.segment} is its storage engine.
+ * The read journal and the durable state store are in {@code org.uitto.journal.query}.
  *
  * <p>Writes use group commit. A persistent actor sends its events to the plugin actor, which serializes and queues
  * them. The single writer thread takes everything that is queued, writes it from one buffer with one fsync, and passes

@@ -80,6 +80,24 @@ final class EventStream {
         return List.copyOf(slices);
     }
 
+    /** Returns the slice in the given segment; null if that has no live events of this stream. */
+    synchronized @Nullable SegmentSlice sliceIn(long segmentNumber) {
+        int low = 0;
+        int high = slices.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            SegmentSlice slice = slices.get(middle);
+            if (slice.segment.number == segmentNumber) {
+                return slice;
+            } else if (slice.segment.number < segmentNumber) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return null;
+    }
+
     /** Removes the slices whose events are all deleted. */
     synchronized void dropDeadSlices() {
         slices.removeIf(slice -> !slice.isLive(deletedTo));

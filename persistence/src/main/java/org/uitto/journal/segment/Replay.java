@@ -23,6 +23,8 @@ public final class Replay implements Closeable {
     /** The sequence number up to which events have been returned or skipped, inclusive. */
     private long done;
 
+    private RecordLocation location = new RecordLocation(0, 0, 0);
+
     private final PriorityQueue<Cursor> cursors = new PriorityQueue<>(Comparator.comparingLong(Cursor::nextSequenceNr)
             .thenComparing(Cursor::segmentNumber, Comparator.reverseOrder()));
 
@@ -65,6 +67,11 @@ public final class Replay implements Closeable {
                 return Optional.of(events);
             }
         }
+    }
+
+    /** Returns the location of the write that {@link #next} returned last. */
+    RecordLocation location() {
+        return location;
     }
 
     /** Returns whether another cursor comes first, now that this one's exact position is known. */
@@ -166,6 +173,7 @@ public final class Replay implements Closeable {
                 throw new IllegalStateException("Not open: " + slice.segment.number);
             }
             int taken = row++;
+            location = new RecordLocation(segmentNumber(), table.offset(taken), table.length(taken));
             return new StoredEvents(table.first(taken), table.last(taken), reader.events(table, taken));
         }
 

@@ -9,9 +9,9 @@ import java.util.Optional;
 
 /** Reads and verifies the records of one slice. */
 final class SegmentSliceReader implements Closeable {
-    private static final int READ_AHEAD_BYTES = 256 << 10;
+    static final int READ_AHEAD_BYTES = 256 << 10;
     /** The largest gap that is cheaper to read through than to skip with another read. */
-    private static final int GAP_BYTES = 8 << 10;
+    static final int GAP_BYTES = 8 << 10;
 
     private final Directory directory;
     private final SegmentSlice slice;
@@ -31,7 +31,8 @@ final class SegmentSliceReader implements Closeable {
         this.buffer = new ReadBuffer(file, READ_AHEAD_BYTES);
     }
 
-    private static DataFile open(Directory directory, Segment segment) throws IOException {
+    /** Opens the file of a segment. The caller must close it and call {@link Segment#endReading}. */
+    static DataFile open(Directory directory, Segment segment) throws IOException {
         String name = FileNames.segment(segment.number);
         if (!segment.beginReading()) {
             throw new NoSuchFileException(name);

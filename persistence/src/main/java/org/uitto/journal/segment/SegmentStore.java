@@ -3,11 +3,14 @@ package org.uitto.journal.segment;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -264,8 +267,7 @@ public final class SegmentStore implements Closeable {
      */
     public long highestSequenceNr(String persistenceId) {
         failIfRefused(persistenceId);
-        EventStream stream = streams.get(persistenceId);
-        return stream == null ? 0 : stream.highest();
+        return storedSequenceNr(persistenceId);
     }
 
     /** The sequence number up to which the events of a persistence id are deleted, inclusive; 0 if none are. */
@@ -292,13 +294,49 @@ public final class SegmentStore implements Closeable {
         return new Replay(directory, stream, Math.max(1, from), to);
     }
 
+    /**
+     * Reads the events of several persistence ids in the order in which they were written; see {@link WriteOrderScan}.
+     *
+     * @param ranges the sequence numbers to read, by persistence id
+     * @throws JournalDamagedException if a record is corrupt, or one of the ids lost events before a repair
+     */
+    public void scan(Map<String, WriteOrderScan.Range> ranges, WriteOrderScan.Visitor visitor) throws IOException {
+        ranges.keySet().forEach(this::failIfRefused);
+        new WriteOrderScan(directory, streams, visitor).run(ranges);
+    }
+
+    /** Returns a reader for the records at {@code locations}, which an earlier {@link #scan} has reported. */
+    public RecordReader reader(List<RecordLocation> locations) {
+        return new RecordReader(directory, streams, locations);
+    }
+
+    /** Like {@link #highestSequenceNr}, but also for a persistence id that is refused. */
+    public long storedSequenceNr(String persistenceId) {
+        EventStream stream = streams.get(persistenceId);
+        return stream == null ? 0 : stream.highest();
+    }
+
+    /** Like {@link #storedSequenceNr}, but includes staged writes. Must be called by the writer thread. */
+    public long stagedSequenceNr(String persistenceId) {
+        EventStream stream = streams.get(persistenceId);
+        return stream == null ? 0 : stream.stagedHighest;
+    }
+
+    /** Passes each persistence id that was ever written, and its highest sequence number, in no particular order. */
+    public void forEachPersistenceId(ObjLongConsumer<String> consumer) {
+        streams.forEach((persistenceId, stream) -> {
+            long highest = stream.highest();
+            if (highest > 0 && !persistenceId.equals(LostEvents.PERSISTENCE_ID)) {
+                consumer.accept(persistenceId, highest);
+            }
+        });
+    }
+
     /** Returns all persistence ids that were ever written, sorted. */
     public List<String> persistenceIds() {
-        return streams.values().stream()
-                .filter(stream -> stream.highest() > 0 && !stream.persistenceId.equals(LostEvents.PERSISTENCE_ID))
-                .map(stream -> stream.persistenceId)
-                .sorted()
-                .toList();
+        List<String> ids = new ArrayList<>();
+        forEachPersistenceId((persistenceId, highest) -> ids.add(persistenceId));
+        return ids.stream().sorted().toList();
     }
 
     /** Returns the used bytes of all segments. Must be called by the writer thread. */

@@ -1,12 +1,15 @@
 package org.uitto.journal.segment;
 
 import java.nio.ByteBuffer;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Variable-length encoding of longs: one to ten bytes, seven bits per byte, least significant first. */
-final class VarLong {
+@InternalApi
+public final class VarLong {
     private VarLong() {}
 
-    static void put(ByteBuffer target, long value) {
+    /** Writes {@code value}. */
+    public static void put(ByteBuffer target, long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             target.put((byte) ((rest & 0x7F) | 0x80));
@@ -15,7 +18,8 @@ final class VarLong {
         target.put((byte) rest);
     }
 
-    static long get(ByteBuffer source) {
+    /** Reads a value. */
+    public static long get(ByteBuffer source) {
         long value = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = source.get();

@@ -1,0 +1,5 @@
+/** The Scala API of the read journal and the durable state store of the embedded journal. */
+@NullMarked
+package org.uitto.journal.query.scaladsl;
+
+import org.jspecify.annotations.NullMarked;

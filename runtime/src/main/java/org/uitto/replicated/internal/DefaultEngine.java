@@ -1,11 +1,14 @@
 package org.uitto.replicated.internal;
 
 import com.typesafe.config.Config;
+import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -46,6 +49,23 @@ public final class DefaultEngine extends Engine {
         StoredValueCodec codec = new StoredValueCodec(system);
         return (role, value) ->
                 role.equals("command") ? codec.read(codec.write(value)).value() : codec.checkedCopy(role, value);
+    }
+
+    /** Delegates to the test kit, which depends on the engine and is therefore loaded by name. */
+    @Override
+    @SuppressWarnings("unchecked")
+    protected <Command> Behavior<Command> spawned(
+            ReplicatedBehavior<Command, ?, ?> behavior, TypedActorContext<Command> context) {
+        try {
+            Constructor<?> spawner = Class.forName("org.uitto.testkit.persistence.InMemorySpawner")
+                    .getDeclaredConstructor();
+            spawner.setAccessible(true);
+            return ((BiFunction<Object, Object, Behavior<Command>>) spawner.newInstance())
+                    .apply(behavior, context.asJava());
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(
+                    "Cannot load Uitto's test kit. Keep all classes of uitto-runtime on the class path.", e);
+        }
     }
 
     @Override

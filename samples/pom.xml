@@ -67,11 +67,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <scope>runtime</scope>
@@ -86,13 +81,6 @@
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-
-    <!-- Persistent actors whose events move to Uitto. -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
 
@@ -261,7 +249,7 @@
       <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/reference/performance.md. -->
       <id>versus</id>
       <properties>
-        <!-- Or BesideRedis, BesideSharding, BesideRelease, with their packages: each says what its arguments are. -->
+        <!-- Or BesideRedis, BesideSharding, BesideRelease, ShopBenchmark, with their packages: each says what its arguments are. -->
         <versus.program>org.uitto.samples.etcd.BesideEtcd</versus.program>
         <!-- Seconds of warm-up, windows of each, their seconds, puts in flight, killed leaders. -->
         <versus.args>105 7 3 256 2</versus.args>

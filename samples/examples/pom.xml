@@ -13,7 +13,7 @@
 
   <artifactId>uitto-examples</artifactId>
   <name>Uitto examples</name>
-  <description>Small replicated applications to read: counter, keyed store, accounts, seats and chat.</description>
+  <description>Small replicated applications to read: counter, keyed store, accounts, seats, chat and shop.</description>
 
   <properties>
     <module.name>org.uitto.examples</module.name>
@@ -54,6 +54,33 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
+    </dependency>
+    <!-- For the shop. Optional, so that they stay out of uitto-samples.jar: every actor system would start Jackson's serializers. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_${scala.binary}</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>4.0.3</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /**
@@ -172,6 +174,7 @@ public final class Entity<Command, E> {
                 typeKey,
                 id -> behavior(system, id),
                 hostedClasses(system),
+                thirdVersionReason(system),
                 cacheSize(system.settings().config()),
                 setup);
     }
@@ -185,6 +188,14 @@ public final class Entity<Command, E> {
                     + typeKey.name() + " cannot be serialized. " + missing);
         });
         return emptyState == null ? List.of(example.getClass()) : List.of(example.getClass(), emptyState.getClass());
+    }
+
+    /** Returns why the entities need protocol version 3; empty if they do not. */
+    private Optional<String> thirdVersionReason(ActorSystem<?> system) {
+        ReplicatedBehavior<Command, ?, ?> example = example(system);
+        return example instanceof PersistentBehavior
+                ? Optional.of("it stores sequence numbers and tags with its events")
+                : BehaviorSerializabilityCheck.needsThirdVersion(system, example);
     }
 
     private static <State> @Nullable Object storedEmptyState(NestedBehaviorAdapter<?, ?, State> behavior) {

@@ -21,6 +21,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -45,6 +46,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private final EntityInvoker<Command> invoker;
     private final EntityTimers<Command> timers;
     private final EntityImporter<Command> importer;
+    private final Optional<String> thirdVersionReason;
     private LongSupplier clock = System::currentTimeMillis;
     private BooleanSupplier hasThirdVersion = () -> true;
 
@@ -54,6 +56,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     /**
      * @param behaviors creates the behavior of an entity from its id
+     * @param thirdVersionReason why the entities need protocol version 3; empty if they do not
      * @param maxActiveCount the maximum number of active entities, at least 1
      */
     EntityHost(
@@ -61,12 +64,14 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
             EntityTypeKey<Command> key,
             Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
             List<Class<?>> hostedClasses,
+            Optional<String> thirdVersionReason,
             int maxActiveCount,
             EntityHostParameters setup) {
         this.key = key;
         this.setup = setup;
         this.codec = KryoCodec.get(system);
         this.hostedClasses = hostedClasses;
+        this.thirdVersionReason = thirdVersionReason;
         this.guard = MutableStateCopier.ofEntities(codec);
         LongSupplier now = () -> clock.getAsLong();
         ActiveEntityCache<Command> active = new ActiveEntityCache<>(key, behaviors, codec, guard, maxActiveCount);
@@ -107,6 +112,11 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     @Override
     public void useClock(LongSupplier replicaClock) {
         clock = replicaClock;
+    }
+
+    @Override
+    public boolean needsThirdVersion() {
+        return thirdVersionReason.isPresent();
     }
 
     @Override
@@ -166,7 +176,18 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     @Override
     protected CommandHandler<EntityCommand<Command>, EntityEvent, Entities> commandHandler() {
-        return this::handle;
+        if (thirdVersionReason.isEmpty()) {
+            return this::handle;
+        }
+        return (entities, command) -> {
+            Effect<EntityEvent, Entities> effect = handle(entities, command);
+            if (!hasThirdVersion.getAsBoolean() && !Inside.events(effect).isEmpty()) {
+                throw new IllegalStateException("Entity type " + key.name() + " needs protocol version 3, because "
+                        + thirdVersionReason.get() + ". Its group has an earlier version, so nothing was persisted."
+                        + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
+            }
+            return effect;
+        };
     }
 
     private Effect<EntityEvent, Entities> handle(Entities entities, EntityCommand<Command> command) {

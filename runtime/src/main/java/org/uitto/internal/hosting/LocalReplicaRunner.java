@@ -57,6 +57,7 @@ import org.uitto.recovery.internal.RecoveryAgent.AgentSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventPageSource;
@@ -345,14 +346,14 @@ public final class LocalReplicaRunner {
         contacts.heardFrom(self, own.toString());
         awaitingStartPermit.add(group);
         localContacts.put(group, contacts);
-        AgreedProtocolVersion version = new AgreedProtocolVersion();
+        AgreedProtocolVersion version = NestedBehaviorHost.versionFor(behavior);
         version.whenAtLeast(ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
         ReplicaSetup setup = new ReplicaSetup(
                 self,
                 settings.replica(),
                 node -> contacts.addressOf(node).map(ReplicaAddress::toString),
                 () -> memberAddresses(group, contacts),
-                notices -> raftBehavior(group, self, own, bootstrap, contacts, version, notices),
+                notices -> raftBehavior(group, self, own, version.bootstrapWith(bootstrap), contacts, version, notices),
                 raftProps(),
                 ClusterClock.get(system)::millis,
                 new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),

@@ -68,6 +68,11 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     }
 
     @Override
+    public boolean needsThirdVersion() {
+        return behavior instanceof NestedBehaviorHost host && host.needsThirdVersion();
+    }
+
+    @Override
     public void useVersion(AgreedProtocolVersion version) {
         if (behavior instanceof NestedBehaviorHost host) {
             host.useVersion(version);

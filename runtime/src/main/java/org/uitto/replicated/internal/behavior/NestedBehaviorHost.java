@@ -57,6 +57,17 @@ public interface NestedBehaviorHost {
         FailedEntities in(Object state);
     }
 
+    /** Returns whether the hosted behaviors can persist events only with protocol version 3. Release 0.2 could run no such behavior. */
+    default boolean needsThirdVersion() {
+        return false;
+    }
+
+    /** Returns the version tracker for a group of {@code behavior}. A new group starts with the lowest version that the behavior can use. */
+    static AgreedProtocolVersion versionFor(Object behavior) {
+        boolean needsThird = behavior instanceof NestedBehaviorHost host && host.needsThirdVersion();
+        return new AgreedProtocolVersion(needsThird ? ProtocolVersion.THIRD : ProtocolVersion.FIRST);
+    }
+
     /** Passes the protocol version that the group has agreed on, before the first command or event. */
     default void useVersion(AgreedProtocolVersion version) {
         useThirdVersion(() -> version.isAtLeast(ProtocolVersion.THIRD));

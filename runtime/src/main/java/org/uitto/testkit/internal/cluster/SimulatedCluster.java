@@ -34,6 +34,7 @@ import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
@@ -240,7 +241,7 @@ public final class SimulatedCluster {
     public void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, NodeSettings own) {
         SimulatedNode node = world.node(id);
         Optional<NodeInvariants> checker = Optional.ofNullable(checkers.get(id));
-        AgreedProtocolVersion version = new AgreedProtocolVersion();
+        AgreedProtocolVersion version = NestedBehaviorHost.versionFor(behavior);
         ReplicaSetup setup = new ReplicaSetup(
                 id,
                 new ReplicaSettings(
@@ -360,7 +361,7 @@ public final class SimulatedCluster {
                 GROUP,
                 id,
                 id.value(),
-                own.firstMembers().isMember(id) ? own.firstMembers() : Configuration.UNKNOWN,
+                own.firstMembers().isMember(id) ? version.bootstrapWith(own.firstMembers()) : Configuration.UNKNOWN,
                 settings.withVersion(versions.getOrDefault(id, settings.version())),
                 new Transport(id, hub),
                 notices,

@@ -406,20 +406,14 @@ public final class KryoCodec implements Extension {
      * registering the missing ones, or empty if there are none.
      */
     public Optional<String> missingRegistrations(Collection<? extends Type> types) {
-        UnregisteredClassFinder declared = new UnregisteredClassFinder(schemas, bindings);
-        types.forEach(declared::visit);
-        return declared.unregistered().isEmpty()
-                ? Optional.empty()
-                : Optional.of(hints.hintFor(declared.unregistered()));
+        return unregisteredClasses()
+                .visit(types, UnregisteredClassFinder.Position.NESTED)
+                .instructions();
     }
 
-    /** Like {@link #missingRegistrations}, for {@linkplain SerializerBindings payloads}. */
-    public Optional<String> missingForPayloads(Collection<? extends Type> types) {
-        UnregisteredClassFinder declared = new UnregisteredClassFinder(schemas, bindings);
-        types.forEach(declared::visitPayload);
-        return declared.unregistered().isEmpty()
-                ? Optional.empty()
-                : Optional.of(hints.hintFor(declared.unregistered()));
+    /** Starts a search for classes that need an id. */
+    public UnregisteredClassFinder unregisteredClasses() {
+        return new UnregisteredClassFinder(schemas, bindings, hints);
     }
 
     /**

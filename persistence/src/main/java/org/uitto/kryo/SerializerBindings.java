@@ -16,18 +16,20 @@ import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.RoundTripRules;
 import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 import scala.Some;
 
 /**
  * Chooses the serializer of a <em>payload</em>: an application's value inside one of Uitto's own, such as the command, event or state of
- * an entity. A class with a Kryo id is written by Kryo. Any other is delegated to the serializer that {@code
+ * an entity. A class with a Kryo id is written by Kryo, unless {@code uitto.kryo.prefer-bindings} is on. Any other is delegated to the serializer that {@code
  * pekko.actor.serialization-bindings} names for it. Thread-safe.
  */
 @InternalApi
 public final class SerializerBindings {
     private final ExtendedActorSystem system;
     private final RegistrationTable table;
+    private final boolean prefersBindings;
     private final Set<String> unchecked;
     private final Map<Class<?>, Optional<Serializer>> delegates = new ConcurrentHashMap<>();
 
@@ -37,7 +39,13 @@ public final class SerializerBindings {
     SerializerBindings(ExtendedActorSystem system, RegistrationTable table) {
         this.system = system;
         this.table = table;
+        this.prefersBindings = system.settings().config().getBoolean("uitto.kryo.prefer-bindings");
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
+    }
+
+    /** Returns whether a binding overrides a Kryo id. Nodes that differ in this compute different checksums. */
+    public boolean prefersBindings() {
+        return prefersBindings;
     }
 
     /** Returns the serializer to which a payload is delegated; null if Kryo writes it, or nothing does. */
@@ -56,16 +64,21 @@ public final class SerializerBindings {
     Serializer delegateOf(Class<?> type) {
         Optional<Serializer> known = delegates.get(type);
         if (known == null) {
-            known = Optional.ofNullable(table.of(type) == null ? boundTo(type) : null);
+            RegisteredType registered = table.of(type);
+            boolean mayDelegate =
+                    registered == null || (prefersBindings && registered.id() >= RegisteredType.FIRST_USER_ID);
+            known = Optional.ofNullable(mayDelegate ? boundTo(type) : null);
             delegates.put(type, known);
         }
         return known.orElse(null);
     }
 
-    /** Returns whether all payloads of a declared type are delegated: it has a binding, and none of its subtypes has a Kryo id. */
+    /** Returns whether all payloads of a declared type are delegated: it has a binding, and Kryo writes none of its subtypes. */
     public boolean delegatesAll(Class<?> type) {
         return delegateOf(type) != null
-                && table.all().stream().noneMatch(registered -> type.isAssignableFrom(registered.type()));
+                && table.all().stream()
+                        .noneMatch(registered ->
+                                type.isAssignableFrom(registered.type()) && delegateOf(registered.type()) == null);
     }
 
     /** Returns the serializer that Pekko binds to a class; null if there is none, or it is Kryo or the disabled Java serializer. */

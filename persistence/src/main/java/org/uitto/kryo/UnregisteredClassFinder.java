@@ -7,93 +7,146 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ReferencedClasses;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import scala.Option;
 
 /**
- * Finds the unregistered classes that are reachable from the declarations of some types. The implementations of an open
- * interface cannot be found this way.
+ * Finds the classes without a Kryo id that are reachable from the declarations of some types. By default it finds only those that the
+ * declarations prove to be needed; see {@link #includingLikely}. For a single use.
  */
-final class UnregisteredClassFinder {
+@InternalApi
+public final class UnregisteredClassFinder {
+    /** The place of a value, which determines whether a binding to another serializer applies to it. */
+    public enum Position {
+        /** Inside a value that Kryo writes: no binding applies. */
+        NESTED,
+        /** A {@linkplain SerializerBindings payload}: a binding applies unless the class has an id. */
+        PAYLOAD,
+        /** On its own, as a reply is: a binding always applies. */
+        STANDALONE
+    }
+
+    private record Visit(Type type, Position position) {}
+
     private final SchemaRegistry schemas;
     private final SerializerBindings bindings;
-    private final Set<Type> seen = new HashSet<>();
+    private final RegistrationHints hints;
+    private final Set<Visit> seen = new HashSet<>();
     private final Set<Class<?>> unregistered = new LinkedHashSet<>();
 
-    UnregisteredClassFinder(SchemaRegistry schemas, SerializerBindings bindings) {
-        this.bindings = bindings;
+    /** The visited classes and interfaces that may have unknown subclasses. */
+    private final List<Visit> open = new ArrayList<>();
+
+    private @Nullable ReferencedClasses candidates;
+
+    UnregisteredClassFinder(SchemaRegistry schemas, SerializerBindings bindings, RegistrationHints hints) {
         this.schemas = schemas;
+        this.bindings = bindings;
+        this.hints = hints;
     }
 
-    Set<Class<?>> unregistered() {
-        return unregistered;
+    /**
+     * Also finds the classes that are probably needed: reply types, classes that are not final, and those implementations of open
+     * interfaces that {@code code} or a visited class mentions, for example in a handler builder.
+     */
+    public UnregisteredClassFinder includingLikely(Class<?> code) {
+        candidates = new ReferencedClasses();
+        candidates.scan(code);
+        return this;
     }
 
-    /** Visits the type of a payload, unless it is delegated to another serializer. */
-    void visitPayload(Type type) {
-        Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
-        if (type instanceof ParameterizedType generic && (raw == Optional.class || raw == Option.class)) {
-            visitPayload(generic.getActualTypeArguments()[0]);
-        } else if (raw instanceof Class<?> plain
-                && plain.isSealed()
-                && !plain.isEnum()
-                && schemas.table().of(plain) == null) {
-            Arrays.stream(plain.getPermittedSubclasses()).forEach(this::visitPayload);
-        } else if (!(raw instanceof Class<?> plain) || bindings.delegateOf(plain) == null) {
-            visit(type);
+    /** Visits the declared types of values at {@code position}. */
+    public UnregisteredClassFinder visit(Collection<? extends Type> types, Position position) {
+        types.forEach(type -> visit(type, position));
+        return this;
+    }
+
+    /** Returns instructions for registering all classes that were found; empty if there are none. */
+    public Optional<String> instructions() {
+        for (int before = -1; candidates != null && before != seen.size(); ) {
+            before = seen.size();
+            for (Visit each : List.copyOf(open)) {
+                visit(candidates.subclassesOf((Class<?>) each.type()), each.position());
+            }
         }
+        return unregistered.isEmpty() ? Optional.empty() : Optional.of(hints.hintFor(unregistered));
     }
 
-    void visit(Type type) {
-        if (!seen.add(type)) {
+    private void visit(Type type, Position position) {
+        if (!seen.add(new Visit(type, position))) {
             return;
         }
         if (type instanceof Class<?> plain) {
-            visitClass(plain);
+            visitClass(plain, position);
         } else if (type instanceof ParameterizedType generic) {
-            Class<?> raw = (Class<?>) generic.getRawType();
-            visit(raw);
-            if (!ActorRef.class.isAssignableFrom(raw)) { // A reference does not contain the actor's messages.
-                visitAll(generic.getActualTypeArguments());
-            }
+            visitGeneric((Class<?>) generic.getRawType(), List.of(generic.getActualTypeArguments()), position);
         } else if (type instanceof WildcardType wildcard) {
-            visitAll(wildcard.getUpperBounds());
+            visit(List.of(wildcard.getUpperBounds()), position);
         } else if (type instanceof GenericArrayType array) {
-            visit(array.getGenericComponentType());
+            visit(array.getGenericComponentType(), Position.NESTED);
         }
     }
 
-    private void visitAll(Type[] types) {
-        for (Type type : types) {
-            visit(type);
+    private void visitGeneric(Class<?> raw, List<Type> arguments, Position position) {
+        if (ActorRef.class.isAssignableFrom(raw)) { // A reference does not contain the actor's messages.
+            visit(candidates == null ? List.of() : arguments, Position.STANDALONE);
+        } else if (position != Position.NESTED
+                && (raw == Optional.class || raw == Option.class || raw == StatusReply.class)) {
+            visit(arguments, position);
+        } else {
+            visit(raw, position);
+            visit(isBound(raw, position) ? List.of() : arguments, Position.NESTED);
         }
     }
 
-    private void visitClass(Class<?> type) {
+    private void visitClass(Class<?> type, Position position) {
         if (type.isPrimitive()) {
             return;
         }
         RegisteredType registered = schemas.table().of(type);
-        if (registered != null) {
+        if (candidates != null && ReferencedClasses.isApplicationClass(type)) {
+            candidates.scan(type);
+            if (!isExact(type)) {
+                open.add(new Visit(type, position));
+            }
+        }
+        if (registered == null && type.isSealed() && !type.isEnum()) {
+            visit(List.of(type.getPermittedSubclasses()), position);
+        } else if (isBound(type, position)) {
+            return;
+        } else if (registered != null) {
             if (registered.type() == type && schemas.hasFields(registered.id())) {
                 visitFields(type);
             }
-        } else if (type.isSealed() && !type.isEnum()) {
-            visitAll(type.getPermittedSubclasses());
-        } else if (isExact(type)) {
+        } else if (isExact(type) || (candidates != null && isConcrete(type))) {
             unregistered.add(type);
             visitFields(type); // So that all missing classes are reported at once.
         }
         if (type.isArray()) {
-            visit(type.getComponentType());
+            visit(type.getComponentType(), Position.NESTED);
         }
+    }
+
+    private boolean isBound(Class<?> type, Position position) {
+        return switch (position) {
+            case NESTED -> false;
+            case PAYLOAD -> bindings.delegateOf(type) != null;
+            case STANDALONE -> bindings.boundTo(type) != null;
+        };
     }
 
     /** Returns whether the values of this type have exactly this class. */
@@ -103,20 +156,22 @@ final class UnregisteredClassFinder {
                 || Modifier.isFinal(type.getModifiers()); // An array class is final if its element class is.
     }
 
+    private static boolean isConcrete(Class<?> type) {
+        return type != Object.class && !Modifier.isAbstract(type.getModifiers());
+    }
+
     private void visitFields(Class<?> type) {
         if (type.isRecord()) {
             for (RecordComponent component : type.getRecordComponents()) {
-                visit(component.getGenericType());
+                visit(component.getGenericType(), Position.NESTED);
             }
         } else if (!type.isEnum() && !type.isArray() && !type.getName().startsWith("java.")) {
             for (Class<?> holder = type; holder != null && holder != Object.class; holder = holder.getSuperclass()) {
                 for (Field field : holder.getDeclaredFields()) {
-                    boolean isWritten = !Modifier.isStatic(field.getModifiers())
-                            && !Modifier.isTransient(field.getModifiers())
-                            && !field.isSynthetic()
-                            && !ScalaClasses.isLazyVal(field);
-                    if (isWritten) {
-                        visit(field.getGenericType());
+                    if (!Modifier.isStatic(field.getModifiers())
+                            && ClassFields.isSerialized(field)
+                            && !ScalaClasses.isLazyVal(field)) {
+                        visit(field.getGenericType(), Position.NESTED);
                     }
                 }
             }

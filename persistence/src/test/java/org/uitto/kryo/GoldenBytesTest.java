@@ -136,7 +136,7 @@ final class GoldenBytesTest extends CodecTest {
         Set<Integer> pinned = layouts().stream().map(Layout::id).collect(Collectors.toCollection(HashSet::new));
         // Actor references hold an address; ActorRefsTest looks at them.
         pinned.addAll(List.of(80, 81));
-        pinned.add(DelegatingSerializer.ID); // DelegatingSerializerTest pins it.
+        pinned.add(DelegatingSerializer.ID); // EntitySerializersTest pins it.
 
         assertEquals(VALUES.keySet(), layouts().stream().map(Layout::name).collect(Collectors.toSet()));
         for (int id = 1; id < 100; id++) { // From 100 on other packages of Uitto register theirs.

@@ -1,7 +1,6 @@
 package org.uitto.entity;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,9 +58,6 @@ final class Playlist extends ReplicatedBehavior<Playlist.Command, Playlist.Event
         public Map<String, Integer> counts = new HashMap<>();
         public Set<String> titles = new HashSet<>();
         public Set<Mood> moods = new HashSet<>();
-
-        @JsonIgnore
-        public final Object lock = new Object();
 
         State play(String title) {
             history.add(title);

@@ -267,7 +267,9 @@ public final class RoundTripCandidateFinder {
     private static FieldSite[] fieldSitesOf(Class<?> type, boolean isContainer) {
         List<FieldSite> sites = new ArrayList<>();
         for (Field field : ClassFields.of(type)) {
-            boolean isSkipped = isContainer || !ClassFields.isSerialized(field);
+            boolean isSkipped = isContainer
+                    || !ClassFields.isSerialized(field)
+                    || (isScalar(field.getType()) && StructuralChecksum.isIgnoredByJackson(type, field));
             if (isSkipped || !isScalar(field.getType())) {
                 sites.add(new FieldSite(field, new Site(field.getGenericType(), 0), isSkipped));
             }

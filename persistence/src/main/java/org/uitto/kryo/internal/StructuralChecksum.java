@@ -39,7 +39,9 @@ public final class StructuralChecksum {
         @Override
         protected List<Property> computeValue(Class<?> type) {
             return ClassFields.of(type).stream()
-                    .filter(field -> ClassFields.isSerialized(field) && !isIgnoredByJackson(type, field))
+                    .filter(field -> ClassFields.isSerialized(field)
+                            && !ScalaClasses.isLazyVal(field)
+                            && !isIgnoredByJackson(type, field))
                     .map(field -> new Property(
                             field,
                             ofText(field.getName()),
@@ -173,7 +175,8 @@ public final class StructuralChecksum {
         return isShownAsText ? ofText(value.toString()) : 1;
     }
 
-    private static boolean isIgnoredByJackson(Class<?> type, Field field) {
+    /** Returns whether an annotation excludes a field of {@code type} from what Jackson writes. */
+    static boolean isIgnoredByJackson(Class<?> type, Field field) {
         List<AnnotatedElement> places = new ArrayList<>(List.of(field, field.getType()));
         Arrays.stream(type.getMethods())
                 .filter(method -> method.getName().equalsIgnoreCase("get" + field.getName()))

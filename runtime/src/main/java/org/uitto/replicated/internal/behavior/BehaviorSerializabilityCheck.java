@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
 import org.apache.pekko.serialization.Serialization;
@@ -16,8 +17,11 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.SerializerBindings;
+import org.uitto.kryo.UnregisteredClassException;
+import org.uitto.kryo.UnregisteredClassFinder.Position;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -32,13 +36,23 @@ public final class BehaviorSerializabilityCheck {
     private static final int EVENT = 1;
     private static final int STATE = 2;
 
+    /** Limits the warning about likely omissions to one for each behavior class, which many groups may share. */
+    private static final ClassValue<AtomicBoolean> IS_INSPECTED = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> behavior) {
+            return new AtomicBoolean();
+        }
+    };
+
     private final ActorSystem<?> system;
+    private final Class<?> behaviorClass;
     private final KryoCodec kryo;
     private final Type[] types;
 
     private BehaviorSerializabilityCheck(ActorSystem<?> system, Class<?> behavior) {
         this.system = system;
         this.kryo = KryoCodec.get(system);
+        this.behaviorClass = behavior;
         this.types = typesOf(behavior);
     }
 
@@ -48,8 +62,17 @@ public final class BehaviorSerializabilityCheck {
      */
     public static Optional<String> missingForLog(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
-        Optional<String> missing = classes.missing(List.of(classes.types[EVENT], classes.types[STATE]));
-        return missing.isPresent() ? missing : missingIn(system, Inside.emptyState(behavior));
+        Optional<String> declared = classes.missing(List.of(classes.types[EVENT], classes.types[STATE]));
+        Object emptyState = Inside.emptyState(behavior);
+        try {
+            if (emptyState != null && declared.isEmpty()) {
+                new ValueCodec(system).write(List.of(emptyState));
+            }
+        } catch (CodecException e) {
+            return classes.explain(e, emptyState, Position.STANDALONE);
+        }
+        return declared.map(text ->
+                classes.allMissing(emptyState, List.of(), Position.STANDALONE).orElse(text));
     }
 
     /**
@@ -67,8 +90,30 @@ public final class BehaviorSerializabilityCheck {
      */
     public static Optional<String> missingForHosted(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
-        return classes.kryo.missingForPayloads(
-                List.of(classes.types[COMMAND], classes.types[EVENT], classes.types[STATE]));
+        Object emptyState = Inside.emptyState(behavior);
+        if (classes.kryo
+                .unregisteredClasses()
+                .visit(List.of(classes.types), Position.PAYLOAD)
+                .instructions()
+                .isPresent()) {
+            return classes.allMissing(emptyState, List.of(), Position.PAYLOAD);
+        }
+        try {
+            if (emptyState != null) {
+                classes.kryo.rest(emptyState);
+            }
+        } catch (KryoSerializationException e) {
+            return classes.explain(e, emptyState, Position.PAYLOAD);
+        }
+        if (!IS_INSPECTED.get(behavior.getClass()).getAndSet(true)) {
+            classes.allMissing(emptyState, List.of(), Position.PAYLOAD)
+                    .ifPresent(missing -> system.log()
+                            .warn(
+                                    "{} uses classes that cannot be serialized. A command is rejected if it needs one of them. {}",
+                                    behavior.getClass().getName(),
+                                    missing));
+        }
+        return Optional.empty();
     }
 
     /**
@@ -88,16 +133,33 @@ public final class BehaviorSerializabilityCheck {
                 : Optional.empty();
     }
 
-    private static Optional<String> missingIn(ActorSystem<?> system, @Nullable Object emptyState) {
-        if (emptyState == null) {
-            return Optional.empty();
+    /** Explains why the empty state cannot be serialized. If an id is missing, it lists all missing ids. */
+    private Optional<String> explain(Exception failure, @Nullable Object emptyState, Position position) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnregisteredClassException unregistered) {
+                return allMissing(emptyState, List.of(unregistered.type()), position)
+                        .or(() -> Optional.ofNullable(failure.getMessage()));
+            }
         }
-        try {
-            new ValueCodec(system).write(List.of(emptyState));
-            return Optional.empty();
-        } catch (CodecException e) {
-            return Optional.ofNullable(e.getMessage());
-        }
+        Optional<String> others = allMissing(emptyState, List.of(), position);
+        return Optional.of(failure.getMessage() + others.map(" "::concat).orElse(""));
+    }
+
+    /**
+     * Lists every class that the behavior probably needs, so that one change of the configuration is enough.
+     *
+     * @param nested classes that were found in the empty state
+     */
+    private Optional<String> allMissing(@Nullable Object emptyState, List<Class<?>> nested, Position position) {
+        return kryo.unregisteredClasses()
+                .includingLikely(behaviorClass)
+                .visit(List.of(types), position)
+                .visit(emptyState == null ? List.of() : List.of(emptyState.getClass()), position)
+                .visit(nested, Position.NESTED)
+                .instructions()
+                .map(text ->
+                        "Each class needs a Kryo id, or a binding to another serializer in pekko.actor.serialization-bindings. "
+                                + text);
     }
 
     private Optional<String> missing(List<Type> roots) {

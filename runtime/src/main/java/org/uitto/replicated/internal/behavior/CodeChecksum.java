@@ -3,6 +3,9 @@ package org.uitto.replicated.internal.behavior;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -60,7 +63,7 @@ public final class CodeChecksum {
     }
 
     /**
-     * Returns the application classes that are reachable through fields and nesting, excluding the JDK and libraries.
+     * Returns the application classes that are reachable through fields, their type arguments, sealed families and nesting, excluding the JDK and libraries.
      */
     private Collection<Class<?>> all() {
         TreeSet<Class<?>> found = new TreeSet<>(Comparator.comparing(Class::getName));
@@ -73,11 +76,26 @@ public final class CodeChecksum {
             if (!type.isPrimitive() && type.getClassLoader() != null && isApplicationClass(type) && found.add(type)) {
                 next.addAll(List.of(type.getNestHost().getNestMembers()));
                 for (Field field : type.getDeclaredFields()) {
+                    addClassesOf(field.getGenericType(), next);
                     next.add(field.getType());
+                }
+                if (type.isSealed()) {
+                    next.addAll(List.of(type.getPermittedSubclasses()));
                 }
             }
         }
         return found;
+    }
+
+    private static void addClassesOf(Type type, Deque<Class<?>> classes) {
+        if (type instanceof Class<?> plain) {
+            classes.add(plain);
+        } else if (type instanceof ParameterizedType generic) {
+            addClassesOf(generic.getRawType(), classes);
+            List.of(generic.getActualTypeArguments()).forEach(argument -> addClassesOf(argument, classes));
+        } else if (type instanceof WildcardType wildcard) {
+            addClassesOf(wildcard.getUpperBounds()[0], classes);
+        }
     }
 
     private boolean isApplicationClass(Class<?> type) {

@@ -47,7 +47,10 @@ public final class ChecksumOutput extends Output {
      * used the raw bytes of every serializer.
      */
     public static String method(ActorSystem<?> system, Object state) {
-        return ValueCodec.serializerFor(system, state) instanceof KryoSerializer ? "" : "-structure";
+        if (ValueCodec.serializerFor(system, state) instanceof KryoSerializer) {
+            return KryoCodec.get(system).bindings().prefersBindings() ? "-bindings" : "";
+        }
+        return "-structure";
     }
 
     /** Returns the checksum of the bytes written so far, in hexadecimal. */

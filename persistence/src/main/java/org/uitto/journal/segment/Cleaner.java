@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,12 @@ final class Cleaner {
     private @Nullable Compaction compaction;
     private boolean paused;
 
+    /** The scrub in progress, if any. */
+    private @Nullable Scrub scrub;
+
+    /** A request to compact all segments up to {@code lastSegment}, inclusive. */
+    private record Scrub(long lastSegment, CompletableFuture<Void> done) {}
+
     Cleaner(
             Directory directory,
             GroupWriter writer,
@@ -56,6 +63,75 @@ final class Cleaner {
 
     boolean isDue() {
         return !paused && (compaction != null || nextCandidate().isPresent());
+    }
+
+    /**
+     * Starts to compact all existing segments, including the active one, into new files. Segments without deleted
+     * events are included, because a reused file has bytes of an earlier segment after its end.
+     */
+    void scrub(CompletableFuture<Void> done) {
+        if (scrub != null) {
+            done.completeExceptionally(new IllegalStateException("Another scrub of the journal is in progress"));
+            return;
+        }
+        try {
+            writer.flush();
+            scrub = new Scrub(writer.active().number, done);
+            allocator.suspendReuse();
+            writer.sealActive();
+        } catch (IOException | JournalFullException e) {
+            failScrub(e);
+        }
+    }
+
+    /** Fails the scrub in progress, if any. */
+    void failScrub(Throwable cause) {
+        if (scrub != null) {
+            scrub.done.completeExceptionally(cause);
+            scrub = null;
+            background.add("resume the reuse of files", allocator::resumeReuse);
+        }
+    }
+
+    /** Ends the scrub once none of its segments can be compacted any more. */
+    private void finishScrub(Scrub current) {
+        if (nextToScrub().isPresent()) {
+            return;
+        }
+        long oldest = writer.segments().firstKey();
+        if (oldest <= current.lastSegment) {
+            failScrub(new IllegalStateException(directory.path() + "/" + FileNames.segment(oldest)
+                    + " cannot be compacted, because its records cannot be read; see the warning in the log"));
+            return;
+        }
+        scrub = null;
+        background.add("finish a scrub", () -> {
+            allocator.resumeReuse();
+            try {
+                deleteFilesUpTo(current.lastSegment);
+                current.done.complete(null);
+            } catch (IOException | RuntimeException e) {
+                current.done.completeExceptionally(e);
+            }
+        });
+    }
+
+    /** Repeats deletions that have failed, which otherwise only cause a warning. */
+    private void deleteFilesUpTo(long lastSegment) throws IOException {
+        for (long number : FileNames.segmentNumbers(directory.list())) {
+            if (number <= lastSegment) {
+                directory.delete(FileNames.segment(number));
+            }
+        }
+        directory.force();
+    }
+
+    private Optional<Segment> nextToScrub() {
+        return scrub == null
+                ? Optional.empty()
+                : writer.segments().headMap(scrub.lastSegment, true).values().stream()
+                        .filter(segment -> !segment.isRemoved && !isSkipped(segment))
+                        .findFirst();
     }
 
     /** Stages the work for one group commit. */
@@ -82,6 +158,7 @@ final class Cleaner {
             }
         } catch (JournalFullException e) {
             paused = true;
+            failScrub(e);
         } catch (IOException | OutOfMemoryError e) {
             warnings.accept("Segment " + current.segment.number + " cannot be compacted now: " + e);
             current.segment.compactionFailedAt = writer.active().number;
@@ -107,10 +184,15 @@ final class Cleaner {
             });
         }
         removed.clear();
+        if (scrub != null) {
+            finishScrub(scrub);
+        }
     }
 
     private Optional<Segment> nextCandidate() {
-        if (!writer.deadSpaceGrew()) {
+        if (scrub != null) {
+            return nextToScrub();
+        } else if (!writer.deadSpaceGrew()) {
             return Optional.empty();
         }
         long deadBytes = 0;

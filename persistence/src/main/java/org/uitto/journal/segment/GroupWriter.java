@@ -190,6 +190,12 @@ final class GroupWriter {
         }
     }
 
+    /** Makes the staged records durable and starts the next segment, although the active one is not full. */
+    void sealActive() {
+        flush();
+        beginSegment(0, true);
+    }
+
     /** Seals the active segment and starts the next one, whose header is written together with its first records. */
     private void beginSegment(int bytes, boolean urgent) {
         Segment sealed = active;

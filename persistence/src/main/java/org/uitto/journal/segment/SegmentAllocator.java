@@ -34,6 +34,9 @@ final class SegmentAllocator implements Closeable {
     /** Whether the writer is waiting for a file. */
     private volatile boolean isAwaited;
 
+    /** Whether files of removed segments are deleted instead of reused. Accessed like {@link #recycled}. */
+    private boolean isReuseSuspended;
+
     /** A file for reuse; {@code end} is the offset up to which it was written. */
     private record RecycledFile(String name, int end) {}
 
@@ -131,7 +134,8 @@ final class SegmentAllocator implements Closeable {
     /** Keeps the file of a removed segment for reuse, or deletes it. Called by background tasks. */
     void recycle(Segment segment) throws IOException {
         String name = FileNames.segment(segment.number);
-        if (segment.sizeBytes == settings.segmentSizeBytes()
+        if (!isReuseSuspended
+                && segment.sizeBytes == settings.segmentSizeBytes()
                 && recycled.size() < MAX_RECYCLED
                 && segment.releaseFile()) {
             String temporary = name + FileNames.PREPARING;
@@ -140,6 +144,22 @@ final class SegmentAllocator implements Closeable {
         } else {
             directory.delete(name);
         }
+    }
+
+    /**
+     * Gives up the files that may contain bytes of removed segments, and reuses no others until {@link #resumeReuse}.
+     * The preallocated file is replaced by the next {@link #take}.
+     */
+    void suspendReuse() throws IOException {
+        background.await();
+        isReuseSuspended = true;
+        close();
+        ready = null;
+    }
+
+    /** Ends {@link #suspendReuse}. Called by a background task. */
+    void resumeReuse() {
+        isReuseSuspended = false;
     }
 
     private DataFile create(long number, int sizeBytes, long reserveBytes) throws IOException {
@@ -196,7 +216,8 @@ final class SegmentAllocator implements Closeable {
     @Override
     public void close() throws IOException {
         while (!recycled.isEmpty()) {
-            directory.delete(recycled.remove().name);
+            directory.delete(recycled.element().name);
+            recycled.remove();
         }
         DataFile file = ready;
         if (file != null) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -222,9 +223,24 @@ public final class SegmentStore implements Closeable {
      *     operations are stored
      */
     public void commit() {
-        cleaner.stageStep();
-        writer.flush();
-        cleaner.afterFlush();
+        try {
+            cleaner.stageStep();
+            writer.flush();
+            cleaner.afterFlush();
+        } catch (RuntimeException e) {
+            cleaner.failScrub(e);
+            throw e;
+        }
+    }
+
+    /**
+     * Starts to remove the bytes of all deleted events from the files, by copying the live records to new ones, a few
+     * with each {@link #commit}. An atomic write that is only partly deleted is kept whole.
+     *
+     * @param done completes when the old files are deleted; fails if the disk is full or fails, or the store is closed
+     */
+    public void scrub(CompletableFuture<Void> done) {
+        cleaner.scrub(done);
     }
 
     /**
@@ -349,6 +365,7 @@ public final class SegmentStore implements Closeable {
     /** Writes the staged operations and unlocks the directory. */
     @Override
     public void close() throws IOException {
+        cleaner.failScrub(new IllegalStateException("The journal was closed"));
         try (directory;
                 allocator) {
             background.await();

@@ -11,6 +11,7 @@ import org.uitto.internal.hosting.ReplicaDefinition;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /**
  * The definition of a replicated actor, passed to {@link Raft#start}: its name and a factory for its behavior.
@@ -47,7 +48,12 @@ public final class ReplicatedActor<Command> {
      */
     public static <Command> ReplicatedActor<Command> of(
             String name, Supplier<? extends ReplicatedBehavior<Command, ?, ?>> factory) {
-        return new ReplicatedActor<>(new GroupId(name), factory, Set.of(), Optional.empty(), OptionalInt.empty());
+        return new ReplicatedActor<>(
+                new GroupId(name),
+                () -> NestedBehaviorAdapter.requireStandalone(factory.get()),
+                Set.of(),
+                Optional.empty(),
+                OptionalInt.empty());
     }
 
     /**

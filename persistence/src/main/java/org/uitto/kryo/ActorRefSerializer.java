@@ -9,6 +9,7 @@ import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
 import org.uitto.kryo.internal.builtin.LeafValueSerializer;
@@ -26,6 +27,11 @@ public final class ActorRefSerializer extends ImmutableSerializer<ActorRef<?>> {
     ActorRefSerializer(ExtendedActorSystem system) {
         this.system = system;
         this.resolver = ActorRefResolver.get(Adapter.toTyped(system));
+    }
+
+    /** Returns the actor system in which references are resolved. */
+    public ActorSystem<Void> system() {
+        return Adapter.toTyped(system);
     }
 
     /** Writes a reference. */

@@ -41,9 +41,9 @@ public final class ClusterSharding implements Extension {
     private final Map<String, EntityTypeRouter> groups = new ConcurrentHashMap<>();
 
     /** Guarded by {@code this}, like the listeners. */
-    private final Set<EntityTypeKey<?>> taggedTypes = new LinkedHashSet<>();
+    private final Set<EntityTypeInfo> types = new LinkedHashSet<>();
 
-    private final List<Consumer<EntityTypeKey<?>>> taggedTypeListeners = new ArrayList<>();
+    private final List<Consumer<EntityTypeInfo>> typeListeners = new ArrayList<>();
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
@@ -84,26 +84,24 @@ public final class ClusterSharding implements Extension {
                                 String.join(", ", ignored));
             }
         }
-        if (entity.hasTags(system)) {
-            addTaggedType(key);
-        }
+        addType(entity.info(system));
         return groupsOf(key).host().unsafeUpcast().narrow();
     }
 
-    private synchronized void addTaggedType(EntityTypeKey<?> key) {
-        if (taggedTypes.add(key)) {
-            taggedTypeListeners.forEach(listener -> listener.accept(key));
+    private synchronized void addType(EntityTypeInfo type) {
+        if (types.add(type)) {
+            typeListeners.forEach(listener -> listener.accept(type));
         }
     }
 
-    /** Reports each type with tags that was or will be initialized in this system. {@code listener} must not block. Not for users. */
+    /** Reports each type that was or will be initialized in this system. {@code listener} must not block. Not for users. */
     @InternalApi
-    public synchronized void onTaggedType(Consumer<EntityTypeKey<?>> listener) {
-        taggedTypeListeners.add(listener);
-        taggedTypes.forEach(listener);
+    public synchronized void onEntityType(Consumer<EntityTypeInfo> listener) {
+        typeListeners.add(listener);
+        types.forEach(listener);
     }
 
-    private EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
+    EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
         return groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(system, key));
     }
 
@@ -114,8 +112,9 @@ public final class ClusterSharding implements Extension {
      * @throws IllegalArgumentException if the id is empty or too long
      */
     public <Command> EntityRef<Command> entityRefFor(EntityTypeKey<Command> typeKey, String entityId) {
-        ShardingEnvelope.checkId(entityId);
-        return new EntityRef<>(system, typeKey, entityId, groupsOf(typeKey));
+        EntityRef<Command> ref = new EntityRef<>(system, typeKey, entityId);
+        groupsOf(typeKey); // Reports invalid settings here rather than at the first command.
+        return ref;
     }
 
     /**

@@ -202,13 +202,24 @@ public final class Entity<Command, E> {
         return behavior.emptyState() == null ? null : behavior.toSnapshot(behavior.emptyState());
     }
 
-    /** Returns whether the behavior may tag its events. False if it cannot be created in this system, which need not host it. */
-    boolean hasTags(ActorSystem<?> system) {
-        try {
-            return NestedBehaviorAdapter.hasTags(example(system));
-        } catch (IllegalArgumentException e) {
-            return false;
+    /** Inspects the behavior for the read journal. Assumes the defaults if it cannot be created in this system, which need not host it. */
+    EntityTypeInfo info(ActorSystem<?> system) {
+        for (String id : PLACEHOLDER_IDS) {
+            try {
+                ReplicatedBehavior<Command, ?, ?> example = behavior(system, id);
+                String persistenceId = example instanceof PersistentBehavior<?, ?, ?> persistent
+                        ? persistent.persistenceId().id()
+                        : typeKey.persistenceIdOf(id);
+                Optional<String> prefix = persistenceId.endsWith(id)
+                        ? Optional.of(persistenceId.substring(0, persistenceId.length() - id.length()))
+                        : Optional.empty();
+                return new EntityTypeInfo(typeKey, NestedBehaviorAdapter.hasTags(example), prefix);
+            } catch (Throwable e) {
+                system.log()
+                        .debug("Cannot inspect entity type {}", typeKey.name(), ApplicationExceptionPolicy.contain(e));
+            }
         }
+        return new EntityTypeInfo(typeKey, false, Optional.of(typeKey.persistenceIdOf("")));
     }
 
     private ReplicatedBehavior<Command, ?, ?> example(ActorSystem<?> system) {

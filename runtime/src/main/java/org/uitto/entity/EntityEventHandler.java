@@ -122,7 +122,10 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
         Object after = known != null && known.instance() == before.instance() && known.before() == before.state()
                 ? known.after()
                 : before.instance().apply(before.state(), event);
-        if (after == null) { // A null state could be written, but not read back.
+        if (after == null
+                && !before.instance()
+                        .behavior()
+                        .isPersistentBehavior()) { // A null state could be written, but not read back.
             throw new IllegalStateException("The event handler of " + key.name() + " returned null for "
                     + event.event().getClass().getName()
                     + ". An entity always has a state; to delete it, let its behavior implement Deletable.");

@@ -1,5 +1,7 @@
 package org.uitto.entity;
 
+import java.beans.ConstructorProperties;
+import java.beans.Transient;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -10,32 +12,67 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.serialization.Serialization;
+import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.Immutable;
 
 /**
  * A reference to an entity. The entity need not exist: one without events is in its empty state. References to the same
- * entity are equal. It is a {@link RecipientRef}, and so a target for {@code ActorContext.ask} and {@code AskPattern}. Immutable and thread-safe.
+ * entity are equal. It is a {@link RecipientRef}, and so a target for {@code ActorContext.ask} and {@code AskPattern}. Commands, events, replies and states can contain it, with Kryo or Jackson. Immutable and thread-safe.
  *
  * @param <Command> the entity's command type
  */
+@Immutable
 public final class EntityRef<Command> implements InternalRecipientRef<Command> {
-    private final ActorSystem<?> system;
     private final EntityTypeKey<Command> typeKey;
     private final String entityId;
-    private final EntityTypeRouter groups;
-    private final ActorRef<EntityCommand<Command>> host;
+    private final transient ActorSystem<?> system;
 
-    EntityRef(ActorSystem<?> system, EntityTypeKey<Command> typeKey, String entityId, EntityTypeRouter groups) {
+    /** Looked up on first use, because a node that only forwards or stores this reference needs no proxy. */
+    private transient volatile @Nullable ActorRef<EntityCommand<Command>> host;
+
+    EntityRef(ActorSystem<?> system, EntityTypeKey<Command> typeKey, String entityId) {
+        ShardingEnvelope.checkId(entityId);
         this.system = system;
         this.typeKey = typeKey;
         this.entityId = entityId;
-        this.groups = groups;
-        this.host = groups.hostOf(entityId);
+    }
+
+    /** Called by Jackson, which understands the annotations of {@code java.beans}. */
+    @ConstructorProperties({"typeKey", "entityId"})
+    @SuppressWarnings("UnusedMethod")
+    private EntityRef(EntityTypeKey<Command> typeKey, String entityId) {
+        this(Adapter.toTyped(Serialization.getCurrentTransportInformation().system()), typeKey, entityId);
+    }
+
+    private EntityTypeRouter groups() {
+        return ClusterSharding.get(system).groupsOf(typeKey);
+    }
+
+    private ActorRef<EntityCommand<Command>> host() {
+        ActorRef<EntityCommand<Command>> known = host;
+        if (known == null) {
+            known = groups().hostOf(entityId);
+            host = known;
+        }
+        return known;
+    }
+
+    /** The Scala name of {@link #getEntityId}. */
+    public String entityId() {
+        return entityId;
+    }
+
+    /** The Scala name of {@link #getTypeKey}. */
+    public EntityTypeKey<Command> typeKey() {
+        return typeKey;
     }
 
     /** Returns the entity id. */
@@ -51,7 +88,7 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     /** Sends a command, which takes effect at most once. */
     @Override
     public void tell(Command command) {
-        host.tell(new ShardingEnvelope<>(entityId, command));
+        host().tell(new ShardingEnvelope<>(entityId, command));
     }
 
     /**
@@ -63,7 +100,10 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
      */
     public <Reply> CompletionStage<Reply> ask(Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return AskPattern.ask(
-                host, replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)), timeout, system.scheduler());
+                host(),
+                replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
+                timeout,
+                system.scheduler());
     }
 
     /**
@@ -73,13 +113,16 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     public <Reply> CompletionStage<Reply> askWithStatus(
             Function<ActorRef<StatusReply<Reply>>, Command> command, Duration timeout) {
         return AskPattern.askWithStatus(
-                host, replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)), timeout, system.scheduler());
+                host(),
+                replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
+                timeout,
+                system.scheduler());
     }
 
     /** Runs a read-only command on any replica at the given consistency level; see {@link Raft#read}. */
     public <Reply> CompletionStage<Reply> read(
             Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
-        return groups.ask(timeout, (count, remaining) -> {
+        return groups().ask(timeout, (count, remaining) -> {
             SliceRange range = SliceRange.of(typeKey.sliceOf(entityId), count);
             return CompletionStageConverter.direct(Raft.get(system)
                     .read(
@@ -101,7 +144,7 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
         return CompletionStageConverter.of(
                 system,
                 AskPattern.ask(
-                        host, replyTo -> new EntityCommand.Delete<>(entityId, replyTo), timeout, system.scheduler()));
+                        host(), replyTo -> new EntityCommand.Delete<>(entityId, replyTo), timeout, system.scheduler()));
     }
 
     /** Returns the provider of the references for asks. Not for users. */
@@ -114,6 +157,7 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     /** Returns false, because an entity never terminates. Not for users. */
     @InternalApi
     @Override
+    @Transient
     public boolean isTerminated() {
         return false;
     }

@@ -46,5 +46,14 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(ImportedState.class, 239);
         registrations.register(EntityCommand.Erase.class, 490);
         registrations.register(EntityEvent.Erased.class, 491);
+        registrations.register(
+                entityRefClass(),
+                499,
+                new EntityRefSerializer(registrations.actorRefs().system()));
+    }
+
+    @SuppressWarnings("unchecked") // A class literal has no type arguments.
+    private static Class<EntityRef<?>> entityRefClass() {
+        return (Class<EntityRef<?>>) (Class<?>) EntityRef.class;
     }
 }

@@ -84,7 +84,9 @@ final class ImportHandler {
         Object state = entity.state();
         try {
             for (OldEvent old : command.events()) {
-                for (Object event : old.events()) {
+                for (Object sent : old.events()) {
+                    // An event of another serializer is sent in a wrapper, because Kryo writes the list.
+                    Object event = sent instanceof NumberedEvent wrapper ? wrapper.event() : sent;
                     EntityInstance<?> instance = entity.instance();
                     if (event instanceof ImportedState snapshot) {
                         check(instance, snapshot.state(), allowsSnapshots);
@@ -138,7 +140,7 @@ final class ImportHandler {
             throws RefusedException {
         try {
             Object next = instance.apply(before, event);
-            if (next != null) {
+            if (next != null || instance.behavior().isPersistentBehavior()) {
                 return next;
             }
         } catch (Throwable thrown) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Timer;
 
@@ -21,6 +22,10 @@ public final class Inside {
     public interface BehaviorCollector {
         /** Receives {@code behavior}. */
         void collect(ReplicatedBehavior<?, ?, ?> behavior);
+
+        /** Returns the behavior that was received last; null if there is none yet. */
+        @Nullable
+        ReplicatedBehavior<?, ?, ?> collected();
     }
 
     /** Creates an effect from {@code events} and {@code steps}. */
@@ -85,7 +90,7 @@ public final class Inside {
         return timers.byKey();
     }
 
-    /** Sets what {@link PersistentBehavior#lastSequenceNumber()} returns; a negative number makes it throw. */
+    /** Sets what {@link PersistentBehavior#lastSequenceNumber()} returns. */
     public static void setSequenceNr(PersistentBehavior<?, ?, ?> behavior, long sequenceNr) {
         behavior.sequenceNr = sequenceNr;
     }

@@ -18,7 +18,7 @@ public abstract class PersistentBehavior<Command, Event, State> extends Replicat
     private final PersistenceId persistenceId;
 
     /** Set by the host before each call of a handler; negative if there are no sequence numbers. */
-    long sequenceNr;
+    long sequenceNr = -1;
 
     /** Creates the behavior. Not for users. */
     @InternalApi
@@ -53,13 +53,13 @@ public abstract class PersistentBehavior<Command, Event, State> extends Replicat
      * Returns the sequence number of the entity's latest event, from 1, or 0 if it has none. In the event handler that is the event being
      * applied, and in a side effect the last event of its command.
      *
-     * @throws IllegalStateException if this behavior runs as a single replicated actor
+     * @throws IllegalStateException if this behavior is not running as an entity
      */
     public final long lastSequenceNumber() {
         if (sequenceNr < 0) {
             throw new IllegalStateException(
                     getClass().getName()
-                            + " has no sequence numbers, because it runs as a single replicated actor. Start it as an entity, with ClusterSharding.init.");
+                            + " has no sequence numbers, because it is not running as an entity. Start it with ClusterSharding.init, or test it with EventSourcedBehaviorTestKit.");
         }
         return sequenceNr;
     }

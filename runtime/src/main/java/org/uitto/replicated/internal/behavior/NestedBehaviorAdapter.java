@@ -118,7 +118,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     }
 
     /** Returns the state whose stored form is {@code stored}. */
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings({"unchecked", "NullAway"}) // A behavior's state may be null, like its empty state.
     public State fromSnapshot(Object stored) {
         return storedForm == null ? (State) stored : storedForm.fromSnapshot(stored);
     }
@@ -238,5 +238,20 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
                 && Arrays.stream(behavior.getClass().getMethods())
                         .anyMatch(method -> method.getName().equals("tagsFor")
                                 && method.getDeclaringClass() != PersistentBehavior.class);
+    }
+
+    /**
+     * Returns {@code behavior}, which is about to start as a single replicated actor.
+     *
+     * @throws IllegalArgumentException if it has tags or adapters, which only a host supports
+     */
+    public static <B extends ReplicatedBehavior<?, ?, ?>> B requireStandalone(B behavior) {
+        StoredFormAdapter<?, ?> storedForm = storedFormOf((ReplicatedBehavior<?, ?, ?>) behavior);
+        if (storedForm != null && (storedForm.hasAdapters() || hasTags(behavior))) {
+            throw new IllegalArgumentException(
+                    behavior.getClass().getName() + " has tags, an event adapter or a snapshot adapter, which a single"
+                            + " replicated actor does not support. Start it with ClusterSharding.init, as an entity with a fixed id.");
+        }
+        return behavior;
     }
 }

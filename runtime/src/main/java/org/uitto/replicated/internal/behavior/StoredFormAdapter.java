@@ -3,10 +3,12 @@ package org.uitto.replicated.internal.behavior;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.pekko.Done;
 import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.NoOpEventAdapter;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.internal.NoOpSnapshotAdapter;
+import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
@@ -58,11 +60,15 @@ final class StoredFormAdapter<Event, State> {
                 : List.of((Event) stored.event());
     }
 
-    Object toSnapshot(State state) {
-        return Objects.requireNonNull(snapshots.toJournal(state), "toJournal of the snapshot adapter returned null");
+    /** Stores a null state, which Pekko allows after an event too, as {@link Done}. */
+    Object toSnapshot(@Nullable State state) {
+        return state == null
+                ? Done.getInstance()
+                : Objects.requireNonNull(snapshots.toJournal(state), "toJournal of the snapshot adapter returned null");
     }
 
+    @Nullable
     State fromSnapshot(Object stored) {
-        return snapshots.fromJournal(stored);
+        return stored instanceof Done ? null : snapshots.fromJournal(stored);
     }
 }

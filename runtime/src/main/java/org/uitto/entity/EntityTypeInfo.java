@@ -1,0 +1,13 @@
+package org.uitto.entity;
+
+import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * The properties of an entity type that the read journal needs.
+ *
+ * @param hasTags whether its events may have tags
+ * @param idPrefix the text before the entity id in its persistence ids; empty if they do not end with the entity id
+ */
+@InternalApi
+public record EntityTypeInfo(EntityTypeKey<?> key, boolean hasTags, Optional<String> idPrefix) {}

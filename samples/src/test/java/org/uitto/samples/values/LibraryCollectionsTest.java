@@ -87,6 +87,16 @@ final class LibraryCollectionsTest {
 
     record Holder(Object value) {}
 
+    /** An {@code object Suit extends Enumeration}, as the Scala compiler generates it. */
+    @SuppressWarnings("DollarSignInName")
+    static final class Suit$ extends scala.Enumeration {
+        static final Suit$ MODULE$ = new Suit$();
+
+        private Suit$() {
+            Value("hearts");
+        }
+    }
+
     /** Holds a value in serialized form, as the state of an entity type does. */
     @DefaultSerializer(Passivated.ValueSerializer.class)
     record Passivated(RestingValue value) {
@@ -108,9 +118,13 @@ final class LibraryCollectionsTest {
     }
 
     private static final String OWN = """
-            uitto.kryo.registrations { "%s" = 5000, "%s" = 5001, "%s" = 5002, "%s" = 5003 }
+            uitto.kryo.registrations { "%s" = 5000, "%s" = 5001, "%s" = 5002, "%s" = 5003, "%s" = 5004 }
             """.formatted(
-                    Size.class.getName(), Holder.class.getName(), Bean.class.getName(), Passivated.class.getName());
+                    Size.class.getName(),
+                    Holder.class.getName(),
+                    Bean.class.getName(),
+                    Passivated.class.getName(),
+                    Suit$.class.getName());
 
     /** The lines that version 0.2 asked for, and two that it refused or that lost data. */
     private static final String LIBRARIES = """
@@ -161,7 +175,10 @@ final class LibraryCollectionsTest {
                             ThirdPartyCollectionType.of(value.getClass()),
                             ThirdPartyCollectionType.of(copy.getClass()),
                             name);
-                    assertTrue(value.equals(copy) || value instanceof AmortizedPQueue, name);
+                    boolean lacksEquals = value instanceof AmortizedPQueue
+                            || value instanceof scala.collection.mutable.PriorityQueue
+                            || name.contains("LowPriorityOrderingImplicits");
+                    assertTrue(value.equals(copy) || lacksEquals, name);
                 }
             }
         }
@@ -241,6 +258,16 @@ final class LibraryCollectionsTest {
     }
 
     @Test
+    void theKeysOfAnOrderedScalaMapHaveTheBytesOfTheirCopy() throws Exception {
+        Map<Integer, String> entries = IntStream.range(0, 9).boxed().collect(Collectors.toMap(i -> i, i -> "v"));
+        Object keys = scala.collection.immutable.VectorMap.from(CollectionConverters.asScala(entries))
+                .keySet();
+
+        assertArrayEquals(
+                KryoCodec.get(PLAIN).toBytes(keys), KryoCodec.get(PLAIN).toBytes(copy(PLAIN, keys)));
+    }
+
+    @Test
     void refusesALambdaAsComparatorAndAMapWithADefault() {
         Object sorted = io.vavr.collection.TreeSet.of(Comparator.comparing(String::length), "a");
         Object withDefault = new scala.collection.immutable.Map.Map1<>("a", 1).withDefaultValue(0);
@@ -272,6 +299,8 @@ final class LibraryCollectionsTest {
     }
 
     private static void addScala(List<Object> values, IterableOnce list, IterableOnce map) {
+        scala.Function1 identity = scala.$less$colon$less$.MODULE$.refl();
+        Ordering comparables = Ordering.ordered(identity);
         Ordering ints = Ordering.Int$.MODULE$;
         Collections.addAll(
                 values,
@@ -301,6 +330,22 @@ final class LibraryCollectionsTest {
                 scala.collection.mutable.HashMap$.MODULE$.from(map),
                 scala.collection.mutable.LinkedHashMap$.MODULE$.from(map),
                 scala.collection.mutable.TreeMap$.MODULE$.from(map, ints),
+                scala.collection.immutable.SeqMap$.MODULE$.from(map),
+                scala.collection.immutable.BitSet$.MODULE$.fromSpecific(list),
+                scala.collection.immutable.IntMap$.MODULE$.from(map),
+                scala.collection.immutable.LongMap.singleton(1L, "a"),
+                scala.collection.mutable.BitSet$.MODULE$.fromSpecific(list),
+                scala.collection.mutable.PriorityQueue.from(list, ints),
+                scala.collection.immutable.TreeSet$.MODULE$.from(list, comparables),
+                scala.concurrent.duration.Duration.create("90 seconds"),
+                scala.concurrent.duration.Duration.Inf(),
+                scala.concurrent.duration.FiniteDuration.FiniteDurationIsOrdered$.MODULE$,
+                scala.runtime.BoxedUnit.UNIT,
+                Suit$.MODULE$.withName("hearts"),
+                identity,
+                comparables,
+                Ordering.Tuple2(ints, ints),
+                Ordering.Tuple3(ints, ints, ints.reverse()),
                 scala.Option.apply(Size.M),
                 scala.Option.empty(),
                 new scala.util.Left<>("no"),

@@ -162,6 +162,7 @@
             <include>org/uitto/replicated/*.java</include>
             <include>org/uitto/role/*Status.java</include>
             <include>org/uitto/role/package-info.java</include>
+            <include>org/uitto/scaladsl/*.java</include>
             <include>org/uitto/testkit/*TestKit*.java</include>
             <include>org/uitto/testkit/CommandGenerator.java</include>
             <include>org/uitto/testkit/Faults.java</include>
@@ -196,7 +197,7 @@
           <groups>
             <group>
               <title>For applications</title>
-              <packages>org.uitto:org.uitto.entity:org.uitto.entity.importing:org.uitto.events:org.uitto.lease:org.uitto.projection:org.uitto.replicated:org.uitto.testkit</packages>
+              <packages>org.uitto:org.uitto.entity:org.uitto.entity.importing:org.uitto.events:org.uitto.lease:org.uitto.projection:org.uitto.replicated:org.uitto.scaladsl:org.uitto.testkit</packages>
             </group>
             <group>
               <title>To run them</title>

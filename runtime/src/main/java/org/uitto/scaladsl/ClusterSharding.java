@@ -1,0 +1,38 @@
+package org.uitto.scaladsl;
+
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.uitto.entity.EntityTypeKey;
+
+/** The entry point to entities for Scala. Thread-safe. */
+public final class ClusterSharding {
+    private final org.uitto.entity.ClusterSharding delegate;
+
+    private ClusterSharding(org.uitto.entity.ClusterSharding delegate) {
+        this.delegate = delegate;
+    }
+
+    /** Returns the entry point of {@code system}. */
+    public static ClusterSharding apply(ActorSystem<?> system) {
+        return new ClusterSharding(org.uitto.entity.ClusterSharding.get(system));
+    }
+
+    /** Starts hosting an entity type on this node; see {@link org.uitto.entity.ClusterSharding#init}. */
+    public <Command, E> ActorRef<E> init(org.uitto.entity.Entity<Command, E> entity) {
+        return delegate.init(entity);
+    }
+
+    /**
+     * Returns a reference to an entity. It is not declared as an {@link org.uitto.entity.EntityRef}, whose Java methods would hide
+     * those of Pekko's {@code AskPattern}, which take an implicit timeout and return a {@code Future}.
+     */
+    public <Command> RecipientRef<Command> entityRefFor(EntityTypeKey<Command> typeKey, String entityId) {
+        return delegate.entityRefFor(typeKey, entityId);
+    }
+
+    /** Returns the Java API, which also counts, lists, reads and deletes entities. */
+    public org.uitto.entity.ClusterSharding asJava() {
+        return delegate;
+    }
+}

@@ -26,6 +26,7 @@ import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.CriticalActorWatcher;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.Proxies;
+import org.uitto.internal.settings.PekkoVersionCheck;
 import org.uitto.internal.settings.StartupCheck;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
@@ -64,6 +65,7 @@ public final class Raft implements Extension {
 
     private Raft(ActorSystem<?> system) {
         this.system = system;
+        PekkoVersionCheck.run(system);
         this.settings = UittoSettings.of(system);
         StartupCheck.run(system, settings);
         InboundConnections.of(Adapter.toClassic(system));

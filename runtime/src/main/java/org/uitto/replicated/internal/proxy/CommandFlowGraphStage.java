@@ -69,7 +69,7 @@ public final class CommandFlowGraphStage<In, Command, Reply> extends GraphStage<
         return new Logic(attributes
                 .getAttribute(ActorAttributes.SupervisionStrategy.class)
                 .map(ActorAttributes.SupervisionStrategy::decider)
-                .orElse(Supervision.stoppingDecider()));
+                .orElse(failure -> Supervision.stop())); // stoppingDecider() has another signature in Scala 3.
     }
 
     /** The reply or failure of one command; both are null while it is pending. */

@@ -1,0 +1,35 @@
+package org.uitto.internal.settings;
+
+import java.net.URL;
+import java.util.List;
+import org.apache.pekko.ConfigurationException;
+import org.apache.pekko.Version;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Rejects a Pekko with which Uitto would fail later with a {@code LinkageError}. */
+public final class PekkoVersionCheck {
+    private static final String GUIDE = " See \"Pekko versions\" in docs/reference/compatibility.md.";
+
+    private PekkoVersionCheck() {}
+
+    /** Throws a {@link ConfigurationException} if Pekko is too old, or is on the class path for two versions of Scala. */
+    public static void run(ActorSystem<?> system) {
+        if (Version.current().startsWith("1.0.")) {
+            throw new ConfigurationException("Uitto needs Apache Pekko 1.1 or later, but the class path has "
+                    + Version.current() + ". Update all Pekko modules to the same newer version." + GUIDE);
+        }
+        List<String> sources = system.dynamicAccess()
+                .classLoader()
+                .resources("org/apache/pekko/actor/ActorSystem.class")
+                .map(URL::toString)
+                .toList();
+        if (sources.stream().anyMatch(source -> source.contains("pekko-actor_2.13"))
+                && sources.stream().anyMatch(source -> source.contains("pekko-actor_3"))) {
+            throw new ConfigurationException(
+                    "The class path has both the Scala 2.13 and the Scala 3 build of Apache Pekko: "
+                            + String.join(", ", sources)
+                            + ". To use the Scala 3 build, exclude the group org.apache.pekko from the"
+                            + " dependency on Uitto." + GUIDE);
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package com.example
+
+object Enums {
+  enum Color { case Red, Green, Blue }
+
+  enum Coin(val cents: Int) {
+    case Dime extends Coin(10)
+    case Quarter extends Coin(25)
+  }
+
+  enum Shape {
+    case Point
+    case Circle(radius: Int, color: Color)
+  }
+
+  enum Level extends java.lang.Enum[Level] { case Low, High }
+
+  val values: List[Any] =
+    List(Color.Green, Coin.Quarter, Shape.Point, Shape.Circle(1, Color.Blue), Level.High, Color.values.toSet, (1, "a") ++ (2, "b"))
+}

@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
@@ -42,6 +43,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SnapshotOutcome;
 
 /** Entities without Kryo ids on nodes with disks. */
+@Tag("thorough")
 @Timeout(300)
 class JacksonEntityClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -114,9 +116,8 @@ class JacksonEntityClusterTest {
                         .result());
     }
 
-    @Tag("thorough")
     @Test
-    void repliesOnEveryNodeAndAgreesAfterARestartFromASnapshot() throws Exception {
+    void agreesAfterARestartAndRepairsARealDivergence() throws Exception {
         cluster = clusterOf("a", "b", "c");
         List<String> nodes = List.of("a", "b", "c");
         nodes.forEach(node -> restart(node, disk(node) + CBOR, Playlist.entity(identity())));
@@ -133,7 +134,8 @@ class JacksonEntityClusterTest {
         }
 
         snapshot("b");
-        restart("b", disk("b") + CBOR, Playlist.entity(identity()));
+        AtomicBoolean hasBug = new AtomicBoolean();
+        restart("b", disk("b") + CBOR, Playlist.entity(title -> hasBug.getAndSet(false) ? "wrong" : title));
         Summary last = play("b", "list0", "last");
 
         for (String node : nodes) {
@@ -142,6 +144,16 @@ class JacksonEntityClusterTest {
                     joined(playlist(node, "list0")
                             .<Summary>read(Consistency.linearizable(), Playlist.Get::new, PATIENCE)));
         }
+        awaitEqualStates();
+
+        hasBug.set(true);
+        play("a", "list0", "right");
+        await(() -> !hasBug.get());
+        awaitEqualStates();
+        assertFalse(play("b", "list0", "after the repair").history().contains("wrong"));
+    }
+
+    private void awaitEqualStates() throws Exception {
         await(() -> {
             String digest = status("a").stateDigest();
             return !digest.isEmpty()

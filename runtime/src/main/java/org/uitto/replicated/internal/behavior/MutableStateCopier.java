@@ -100,7 +100,7 @@ public final class MutableStateCopier {
         return new MutableStateCopier(Long.MAX_VALUE, system, null);
     }
 
-    /** Returns the guard of entities, whose values are written by Kryo whatever their bindings. It copies at any size. */
+    /** Returns the guard of entities, whose values are serialized as payloads. It copies at any size. */
     public static MutableStateCopier ofEntities(KryoCodec kryo) {
         return new MutableStateCopier(Long.MAX_VALUE, null, kryo);
     }

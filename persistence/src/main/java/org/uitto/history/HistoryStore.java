@@ -1,6 +1,8 @@
 package org.uitto.history;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +61,22 @@ public final class HistoryStore extends AbstractPersistentActor {
     /** Deletes all pages. The reply is {@link Opened}; no other write may be in flight. */
     public record Clear() implements NoSerializationVerificationNeeded {}
 
+    /** Like {@link Find}, but the result is one stored page, not several that are joined. */
+    record FindSingle(Find query) implements NoSerializationVerificationNeeded {}
+
+    /**
+     * Deletes all pages, after the queries so far are answered. No write may be in flight. There is no notice.
+     *
+     * @param deleted completes when the deletion is durable; never if the store stops
+     */
+    public record Purge(CompletableFuture<Void> deleted) implements NoSerializationVerificationNeeded {}
+
+    private record PurgeUpTo(long sequenceNr, CompletableFuture<Void> deleted)
+            implements NoSerializationVerificationNeeded {}
+
+    /** Deletes all but the last {@code count} pages. */
+    record KeepLast(int count) implements NoSerializationVerificationNeeded {}
+
     /** The last page was read. */
     private record LastPageRead(Optional<EventPage> page) implements NoSerializationVerificationNeeded {}
 
@@ -72,6 +90,8 @@ public final class HistoryStore extends AbstractPersistentActor {
 
     private long checkedMillis;
     private long deletedTo;
+
+    private final List<PurgeUpTo> purges = new ArrayList<>();
 
     private HistoryStore(HistorySetup setup, Consumer<HistoryNotice> owner) {
         this.setup = setup;
@@ -88,8 +108,13 @@ public final class HistoryStore extends AbstractPersistentActor {
 
     /** Returns the persistence id of the pages that wait to be appended to the store {@code persistenceId}. It also ends with the node id. */
     public static String pendingPersistenceId(String persistenceId) {
+        return relatedPersistenceId(persistenceId, "pending");
+    }
+
+    /** Returns {@code persistenceId} with {@code name} inserted before the node id. */
+    static String relatedPersistenceId(String persistenceId, String name) {
         int node = persistenceId.lastIndexOf('/') + 1;
-        return persistenceId.substring(0, node) + "pending/" + persistenceId.substring(node);
+        return persistenceId.substring(0, node) + name + "/" + persistenceId.substring(node);
     }
 
     /** Returns the props of a store that reports to {@code owner}. */
@@ -153,12 +178,14 @@ public final class HistoryStore extends AbstractPersistentActor {
                 .match(LastPageRead.class, this::onOpened)
                 .match(Terminated.class, searchEnded -> getContext().stop(getSelf()))
                 .match(Add.class, this::add)
-                .match(
-                        Find.class,
-                        request -> search.tell(new JournalEventPageFinder.From(lastSequenceNr(), request), getSelf()))
+                .match(Find.class, request -> find(request, true))
+                .match(FindSingle.class, request -> find(request.query(), false))
+                .match(Purge.class, this::purge)
+                .match(PurgeUpTo.class, this::purgeUpTo)
+                .match(KeepLast.class, request -> delete(new DeleteBefore(lastSequenceNr() - request.count() + 1)))
                 .match(Clear.class, request -> clear())
                 .match(DeleteBefore.class, this::delete)
-                .match(DeleteMessagesSuccess.class, deleted -> {}) // Nothing waits for it.
+                .match(DeleteMessagesSuccess.class, this::onDeleted)
                 .match(DeleteMessagesFailure.class, this::onDeleteFailure)
                 .build();
     }
@@ -179,6 +206,34 @@ public final class HistoryStore extends AbstractPersistentActor {
             owner.accept(new Added(page.lastIndex()));
             setup.keep().ifPresent(this::deleteExpired);
         });
+    }
+
+    private void find(Find request, boolean joinsPages) {
+        search.tell(new JournalEventPageFinder.From(lastSequenceNr(), request, joinsPages), getSelf());
+    }
+
+    /** Waits for a query of its own, because a query that overlapped the deletion would report a gap. */
+    private void purge(Purge request) {
+        PurgeUpTo next = new PurgeUpTo(lastSequenceNr(), request.deleted());
+        org.apache.pekko.actor.ActorRef self = getSelf();
+        lastTimeMillis = 0;
+        var unused = findFirst(lastSequenceNr() + 1, page -> true).thenRun(() -> self.tell(next, self));
+    }
+
+    private void purgeUpTo(PurgeUpTo request) {
+        if (request.sequenceNr() == 0) {
+            request.deleted().complete(null);
+        } else {
+            purges.add(request);
+            deleteMessages(request.sequenceNr());
+        }
+    }
+
+    private void onDeleted(DeleteMessagesSuccess deleted) {
+        purges.stream()
+                .filter(each -> each.sequenceNr() <= deleted.toSequenceNr())
+                .forEach(each -> each.deleted().complete(null));
+        purges.removeIf(each -> each.deleted().isDone());
     }
 
     /** The reply does not wait for the deletion: pages that survive a crash are deleted again. */
@@ -213,6 +268,8 @@ public final class HistoryStore extends AbstractPersistentActor {
 
     private void onDeleteFailure(DeleteMessagesFailure failure) {
         deletedTo = 0;
+        purges.forEach(each -> each.deleted().completeExceptionally(failure.cause()));
+        purges.clear();
         LOG.warn("Failed to delete expired events of history {}", persistenceId(), failure.cause());
     }
 

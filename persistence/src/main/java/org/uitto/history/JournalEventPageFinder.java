@@ -54,7 +54,7 @@ final class JournalEventPageFinder extends AbstractActor {
             implements NoSerializationVerificationNeeded, NotInfluenceReceiveTimeout {}
 
     /** Requests the events from an index on. */
-    record From(long highest, HistoryStore.Find query)
+    record From(long highest, HistoryStore.Find query, boolean joinsPages)
             implements NoSerializationVerificationNeeded, NotInfluenceReceiveTimeout {}
 
     /** A page and its sequence number. */
@@ -205,7 +205,8 @@ final class JournalEventPageFinder extends AbstractActor {
         for (Located located : found) {
             EventPage page = located.page();
             boolean fits = pages.isEmpty()
-                    || (page.firstIndex() == pages.get(pages.size() - 1).lastIndex() + 1
+                    || (query.joinsPages()
+                            && page.firstIndex() == pages.get(pages.size() - 1).lastIndex() + 1
                             && lengthBytes + page.events().length() <= maxPageBytes);
             if (!fits) {
                 break;

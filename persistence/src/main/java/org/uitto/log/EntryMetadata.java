@@ -54,6 +54,9 @@ public final class EntryMetadata {
     /** In a snapshot: the proxy that opened each session. */
     public static final int SESSION_OWNERS = 19;
 
+    /** In a snapshot, from protocol version 3: the erased entities. */
+    public static final int ERASURES = 24;
+
     /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());
 

@@ -4,6 +4,7 @@ import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -16,11 +17,13 @@ import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.damage.DamagedEvents;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.EntriesAppended;
@@ -45,7 +48,7 @@ import org.uitto.log.store.LogNotice.Recovered;
  * Persists one replica's log. Term, vote and entries share one persistence id, so they are totally ordered: if a write
  * is durable, so are all earlier ones.
  *
- * <p>One journal write is in flight at a time. The writes that arrive meanwhile form the next event, or several events
+ * <p>One journal write is in flight at a time, except for a {@link Rewrite}. The writes that arrive meanwhile form the next event, or several events
  * that are stored atomically if one would exceed {@code uitto.kryo.limits}. Nothing is retried: after a failure the
  * state of the disk is unknown, so the store sends {@link LogFailed} and stops.
  *
@@ -70,6 +73,17 @@ public final class LogStore extends AbstractPersistentActor {
         }
     }
 
+    /**
+     * Requests that the journal keep no bytes of the entries up to the base of {@code compaction}, after all earlier
+     * writes. A journal event may hold entries from both sides of the base, so the later ones are written again. The
+     * owner gets no notice, because the log stays the same.
+     *
+     * @param tail all entries after the base
+     * @param deleted completes when the earlier journal events are deleted
+     */
+    public record Rewrite(PrefixCompacted compaction, List<EntryBatch> tail, CompletableFuture<Void> deleted)
+            implements NoSerializationVerificationNeeded {}
+
     private final String persistenceId;
     private final LongSupplier random;
     private final ActorRef<? super LogNotice> owner;
@@ -91,6 +105,12 @@ public final class LogStore extends AbstractPersistentActor {
     private LogMetadata newest = new LogMetadata();
     private long deletedTo;
     private int eventsInFlight;
+
+    /** The rewrite whose journal events are written or whose predecessors are being deleted. */
+    private @Nullable Rewrite rewrite;
+
+    /** The sequence number up to which events must be deleted for {@link #rewrite}. */
+    private long rewriteDeletesTo = Long.MAX_VALUE;
 
     private LogStore(
             String persistenceId, LongSupplier random, ActorRef<? super LogNotice> owner, UnaryOperator<Logger> log) {
@@ -282,12 +302,21 @@ public final class LogStore extends AbstractPersistentActor {
     public Receive createReceive() {
         return receiveBuilder()
                 .match(Write.class, this::write)
-                .match(DeleteMessagesSuccess.class, deleted -> {}) // Nothing waits for it.
+                .match(Rewrite.class, this::rewrite)
+                .match(DeleteMessagesSuccess.class, this::onDeleted)
                 .match(DeleteMessagesFailure.class, this::onDeleteFailure)
                 .build();
     }
 
+    private void onDeleted(DeleteMessagesSuccess deleted) {
+        if (rewrite != null && deleted.toSequenceNr() >= rewriteDeletesTo) {
+            rewrite.deleted().complete(null);
+            rewrite = null;
+        }
+    }
+
     private void onDeleteFailure(DeleteMessagesFailure failure) {
+        failRewrite(failure.cause());
         log.apply(LOG)
                 .warn(
                         "The journal {} failed to delete the compacted events of log {}, up to sequence number {}; the next"
@@ -312,6 +341,34 @@ public final class LogStore extends AbstractPersistentActor {
         }
     }
 
+    private void rewrite(Rewrite request) {
+        failRewrite(new IllegalStateException("Another rewrite of the log has started"));
+        rewrite = request;
+        rewriteDeletesTo = Long.MAX_VALUE;
+        if (!pending.isEmpty()) {
+            writePending(); // Separately, because a journal may keep an atomic write until all of it is deleted.
+        }
+        if (!request.tail().isEmpty()) {
+            pending.add(new EntriesAppended(request.compaction().base(), request.tail()));
+        }
+        pending.add(request.compaction());
+        rewriteMetadata();
+        persistPending(() -> {
+            if (request.equals(rewrite)) {
+                rewriteDeletesTo = retention.deletableTo();
+                deletedTo = Math.max(deletedTo, rewriteDeletesTo);
+                deleteMessages(rewriteDeletesTo);
+            }
+        });
+    }
+
+    private void failRewrite(Throwable cause) {
+        if (rewrite != null) {
+            rewrite.deleted().completeExceptionally(cause);
+            rewrite = null;
+        }
+    }
+
     /** Rewrites the state, other than entries, of the events that the compaction allows to delete. */
     private void rewriteMetadata() {
         pending.add(new TermAndVoteSaved(newest.saved()));
@@ -321,24 +378,28 @@ public final class LogStore extends AbstractPersistentActor {
 
     private void writePending() {
         long number = pendingNumber;
-        List<LogMutations> events = MutationSplitter.of(pending, limits);
-        pending = new ArrayList<>();
-        eventsInFlight = events.size();
-        persistAllAsync(events, written -> {
-            written.mutations().forEach(this::onDurable);
-            eventsInFlight--;
-            if (eventsInFlight == 0) {
-                onWritten(number);
-            }
+        persistPending(() -> {
+            owner.tell(new Persisted(number, durable.last(), durable.saved()));
+            deleteCompacted();
         });
     }
 
-    private void onWritten(long number) {
-        owner.tell(new Persisted(number, durable.last(), durable.saved()));
-        deleteCompacted();
-        if (!pending.isEmpty()) {
-            writePending();
-        }
+    /** Writes the pending mutations atomically. */
+    private void persistPending(Runnable onWritten) {
+        List<LogMutations> events = MutationSplitter.of(pending, limits);
+        pending = new ArrayList<>();
+        eventsInFlight += events.size();
+        int[] remaining = {events.size()};
+        persistAllAsync(events, written -> {
+            written.mutations().forEach(this::onDurable);
+            eventsInFlight--;
+            if (--remaining[0] == 0) {
+                onWritten.run();
+            }
+            if (eventsInFlight == 0 && !pending.isEmpty()) {
+                writePending();
+            }
+        });
     }
 
     private void onDurable(LogMutation mutation) {

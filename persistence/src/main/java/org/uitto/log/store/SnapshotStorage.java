@@ -2,6 +2,7 @@ package org.uitto.log.store;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -106,6 +107,14 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     /** Reports that the log will not use this saved or fetched snapshot. */
     public record Discard(StoredSnapshot snapshot) implements Request {}
 
+    /**
+     * Deletes all snapshots but the current one.
+     *
+     * @param minIndex the index that the current snapshot must have reached
+     * @param done fails if that is not so, or the other slot is in use
+     */
+    public record ClearSpare(long minIndex, CompletableFuture<Void> done) implements Request {}
+
     /** Requests the description of the current snapshot. */
     public record Describe(ActorRef<Described> replyTo) implements Request {}
 
@@ -202,6 +211,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
                 .match(Save.class, writer::save)
                 .match(Fetch.class, writer::fetch)
                 .match(Load.class, this::load)
+                .match(ClearSpare.class, writer::clearSpare)
                 .match(
                         Describe.class,
                         request -> request.replyTo()

@@ -11,6 +11,7 @@ import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.log.store.SnapshotPartLoader.Part;
+import org.uitto.log.store.SnapshotStorage.ClearSpare;
 import org.uitto.log.store.SnapshotStorage.Fetch;
 import org.uitto.log.store.SnapshotStorage.Save;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
@@ -64,6 +65,9 @@ final class SnapshotWriter {
 
     private long lastChunkAtNanos;
 
+    /** The request for which the store is clearing the spare slot. */
+    private @Nullable ClearSpare clearing;
+
     SnapshotWriter(
             StorageSetup setup,
             CurrentAndSpareSnapshots slots,
@@ -116,6 +120,19 @@ final class SnapshotWriter {
                 || setup.clock().getAsLong() - lastChunkAtNanos > SOURCE_TIMEOUT_NANOS;
     }
 
+    void clearSpare(ClearSpare request) {
+        boolean isCurrent = slots.inUse()
+                .filter(current -> current.position().index() >= request.minIndex())
+                .isPresent();
+        String busy = isCurrent ? busyReason() : "the new snapshot is not in use yet";
+        if (!busy.isEmpty()) {
+            request.done().completeExceptionally(new IllegalStateException(busy));
+            return;
+        }
+        clearing = request;
+        clearSpareSlot();
+    }
+
     /** Returns why no task can start now; empty if one can. */
     private String busyReason() {
         return task != null || isWriting ? "another snapshot is being stored" : slots.busyReason();
@@ -123,10 +140,14 @@ final class SnapshotWriter {
 
     private void start(SnapshotTask newTask) {
         task = newTask;
+        clearSpareSlot();
+    }
+
+    private void clearSpareSlot() {
         isWriting = true;
         slots.overwrite();
         loader.invalidate();
-        disk.clear(newTask.slot());
+        disk.clear(slots.spareSlot());
     }
 
     private void clearTask() {
@@ -137,12 +158,20 @@ final class SnapshotWriter {
     /** Handles the store's confirmation that it has cleared the slot or stored a part. */
     void onWritten() {
         isWriting = false;
+        if (clearing != null) {
+            clearing.done().complete(null);
+            clearing = null;
+        }
         proceed();
     }
 
     /** Handles a failure of the store. */
     void onFailed(Throwable cause, String store) {
         isWriting = false;
+        if (clearing != null) {
+            clearing.done().completeExceptionally(cause);
+            clearing = null;
+        }
         SnapshotTask failed = task;
         if (failed == null) {
             return;

@@ -17,6 +17,7 @@ import org.uitto.access.Connections;
 import org.uitto.backup.Backups;
 import org.uitto.balance.Balancing;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.ErasureQuery;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.admin.LeadershipTransferOperation;
 import org.uitto.internal.admin.MembershipOperation;
@@ -30,6 +31,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.node.Contact;
 import org.uitto.recovery.Recovery;
+import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
@@ -88,6 +90,20 @@ public final class Operations {
      */
     public Balancing balancing() {
         return new Balancing(system, new BalancerClusterClient(this));
+    }
+
+    /**
+     * Reports which members of a group have yet to remove erased entities from their disks. {@code EntityErasure} does this for
+     * an entity type.
+     *
+     * @param entityId the entity; empty for all that were erased so far
+     * @param timeout the timeout of each of a few rounds of requests; a member that does not reply in time is outstanding
+     * @return fails with a {@link java.util.concurrent.TimeoutException} if the group has no leader
+     */
+    public CompletionStage<ErasureStatus> erasureStatus(String name, Optional<String> entityId, Duration timeout) {
+        GroupId group = new GroupId(name);
+        ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), timeout);
+        return hosting.eventPages(group).committedIndex().thenCompose(query::run);
     }
 
     /**

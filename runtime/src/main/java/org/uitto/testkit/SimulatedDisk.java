@@ -209,6 +209,11 @@ public final class SimulatedDisk {
         return events(persistenceId).highestSequenceNr();
     }
 
+    /** Returns the persistence ids that have been read or written. */
+    public Set<String> persistenceIds() {
+        return Set.copyOf(stored.keySet());
+    }
+
     /** Returns the durable snapshots, by persistence id and sequence number. */
     public Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots() {
         return snapshots;

@@ -3,6 +3,7 @@ package org.uitto.role.internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -15,6 +16,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StorageId;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogNotice;
 import org.uitto.log.store.SnapshotDraft;
@@ -153,6 +155,29 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
 
     /** The state machine has failed on this node, so the replica must halt. */
     record StateMachineFailed(String reason) implements RaftInput {}
+
+    /**
+     * Compacts the log beyond what {@code uitto.snapshot.retained-log-bytes} would keep, and deletes the compacted
+     * entries from the journal.
+     *
+     * @param minBase the index up to which entries must be removed; the current snapshot must cover it
+     * @param maxBase the index up to which entries may be removed
+     */
+    record PurgeLog(long minBase, long maxBase, CompletableFuture<Void> done) implements RaftInput {}
+
+    /** Deletes the snapshot before the current one, which must cover {@code minIndex}. */
+    record PurgeSnapshots(long minIndex, CompletableFuture<Void> done) implements RaftInput {}
+
+    /** Requests the description of this node's log on disk. */
+    record GetStoredLog(CompletableFuture<StoredLog> found) implements RaftInput {}
+
+    /**
+     * The reply to {@link GetStoredLog}.
+     *
+     * @param storage changes whenever the log is rebuilt from other nodes
+     * @param followsCorruptLog whether the journal still has an earlier log, which was abandoned because it is corrupt
+     */
+    record StoredLog(StorageId storage, boolean followsCorruptLog) {}
 
     /** Requests the status of this replica. */
     record GetStatus(ActorRef<GroupStatus> replyTo) implements RaftInput {}

@@ -71,7 +71,12 @@ final class Recovering extends AbstractBehavior<RaftInput> {
     private org.apache.pekko.actor.ActorRef openLog() {
         String persistenceId = LogStore.persistenceId(setup.group(), setup.self(), generation);
         Props log = LogStore.props(persistenceId, setup.random()::nextLong, notices, setup.observer()::log);
-        return Adapter.actorOf(getContext(), log, "log-" + generation);
+        return Adapter.actorOf(getContext(), log, logStoreName(generation));
+    }
+
+    /** Returns the actor name of the store of a generation of the log. */
+    static String logStoreName(int generation) {
+        return "log-" + generation;
     }
 
     private StorageSetup snapshotStorageSetup() {

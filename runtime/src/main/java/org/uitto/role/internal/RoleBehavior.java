@@ -127,6 +127,15 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                 .onMessage(TransferLeadership.class, this::onTransferLeadership)
                 .onMessage(ChangeMembers.class, this::onChangeMembers)
                 .onMessage(GetStatus.class, this::onGetStatus)
+                .onMessage(
+                        RaftInput.PurgeLog.class,
+                        request -> same(() -> node.purge().purgeLog(request)))
+                .onMessage(
+                        RaftInput.PurgeSnapshots.class,
+                        request -> same(() -> node.purge().purgeSnapshots(request)))
+                .onMessage(
+                        RaftInput.GetStoredLog.class,
+                        request -> same(() -> node.purge().describe(request)))
                 .onMessage(GetEntries.class, request -> same(() -> node.replyWithEntries(request)))
                 .build();
     }

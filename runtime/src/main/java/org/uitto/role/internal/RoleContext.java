@@ -150,6 +150,10 @@ final class RoleContext {
         return snapshots;
     }
 
+    StoragePurge purge() {
+        return new StoragePurge(log, logStore, snapshots, storages());
+    }
+
     long nowNanos() {
         return setup.clock().getAsLong();
     }

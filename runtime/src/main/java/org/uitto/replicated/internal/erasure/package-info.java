@@ -1,4 +1,4 @@
-/** The record of erased entities, which a replica derives from its log, and the filter that removes their events. */
+/** The record of erased entities, which a replica derives from its log. */
 @NullMarked
 package org.uitto.replicated.internal.erasure;
 

@@ -79,6 +79,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /** Completes {@code done} when all events up to {@code index} are retained, so that the log can be compacted. */
     public record AwaitRetained(long index, CompletableFuture<Void> done) implements Input {}
 
+    /** A request for the {@link HistoryPurge}, which defines them. Its future fails if the history is unavailable. */
+    public non-sealed interface PurgeRequest extends Input {}
+
     /** Raft's reply with log entries. */
     record LogEntries(Entries entries) implements Input {}
 
@@ -95,7 +98,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     private final LargeMessages messages;
     private final TimerScheduler<Input> timers;
     private final ActorRef<Entries> entries;
-    private final Optional<EventHistory> history;
+    private final HistoryPurge purge;
+    private Optional<EventHistory> history = Optional.empty();
 
     /** The callbacks of pending log reads. Raft replies in order. */
     private final Queue<Consumer<Entries>> pendingReads = new ArrayDeque<>();
@@ -112,10 +116,20 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 MessageRoom.atMost(PAGE_BYTES, context.getSystem().settings().config());
         this.messages = LargeMessages.get(context.getSystem());
         this.entries = context.messageAdapter(Entries.class, LogEntries::new);
-        this.history = setup.retention().isOn()
-                ? Optional.of(new EventHistory(context, timers, setup.retention(), setup.clock(), this::readLog))
-                : Optional.empty();
         this.timers = timers;
+        this.purge =
+                new HistoryPurge(context.getSystem(), codec, setup.retention().isOn());
+        if (setup.retention().isOn()) {
+            openHistory();
+        }
+    }
+
+    private EventHistory openHistory() {
+        if (history.isEmpty()) {
+            history = Optional.of(
+                    new EventHistory(getContext(), timers, setup.retention(), setup.clock(), this::readLog));
+        }
+        return history.get();
     }
 
     public static Behavior<Input> create(FeedSetup setup) {
@@ -133,6 +147,10 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                     message.step().run();
                     return this;
                 })
+                .onMessage(PurgeRequest.class, request -> {
+                    purge.handle(request, openHistory(), applied.lastIndex());
+                    return this;
+                })
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .build();
     }
@@ -141,7 +159,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         applied = update;
         serveApplied(expiring);
         serveApplied(waiting);
-        history.ifPresent(retained -> retained.applied(update.firstIndex() - 1, update.lastIndex()));
+        if (setup.retention().isOn()) {
+            openHistory().applied(update.firstIndex() - 1, update.lastIndex());
+        }
         return this;
     }
 
@@ -183,7 +203,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     }
 
     /** Uses chunking, because a single event may be larger than a message. */
-    private void reply(GetEvents request, EventPage page) {
+    private void reply(GetEvents request, EventPage unfiltered) {
+        EventPage page = purge.visible(unfiltered);
         Object reply = request.wantsOrigin()
                 ? new EventPageWithSender(page, setup.origin().get())
                 : page;

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.history.EventPage;
 import org.uitto.history.HistoryStore;
 import org.uitto.history.HistoryStore.HistorySetup;
+import org.uitto.history.RewritableHistory;
 import org.uitto.replicated.internal.events.EventFeed.AwaitRetained;
 import org.uitto.replicated.internal.events.EventFeed.HistoryTask;
 import org.uitto.replicated.internal.events.EventFeed.Input;
@@ -64,10 +65,12 @@ final class EventHistory {
         String id = retention.persistenceId();
         this.timers = timers;
         this.log = log;
-        this.main = new StoredPages(context, new HistorySetup(id, retention.keep(), clock), this::resume);
+        this.main = new StoredPages(
+                context, new HistorySetup(id, retention.keep(), clock), RewritableHistory::props, this::resume);
         this.pending = new StoredPages(
                 context,
                 new HistorySetup(HistoryStore.pendingPersistenceId(id), retention.keep(), clock),
+                HistoryStore::notifying,
                 this::resume);
         this.backfill = new HistoryBackfill(context, retention, main, pending);
     }
@@ -97,6 +100,14 @@ final class EventHistory {
     void await(AwaitRetained request) {
         awaited.add(request);
         resume();
+    }
+
+    StoredPages main() {
+        return main;
+    }
+
+    StoredPages pending() {
+        return pending;
     }
 
     /** Returns the index up to which the log is copied. */

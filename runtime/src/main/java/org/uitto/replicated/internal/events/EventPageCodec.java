@@ -168,6 +168,29 @@ final class EventPageCodec {
         return part.buildUpToEndOf(page);
     }
 
+    /** Selects commands. */
+    interface Selector {
+        /** The events of the command are the bytes of {@code input} up to {@code end}; the position may be changed. */
+        boolean test(long index, Input input, int end, ClassShapes schemas);
+    }
+
+    /** Returns {@code page} without the commands that {@code isRemoved} selects. Its range and its time stay the same. */
+    static EventPage without(EventPage page, ValueCodec codec, Selector isRemoved) throws CodecException {
+        PageBuilder rest = new PageBuilder(page.firstIndex(), codec, Integer.MAX_VALUE);
+        read(page, codec, (index, timeMillis, input, end, schemas) -> {
+            int start = input.position();
+            if (!isRemoved.test(index, input, end, schemas)) {
+                input.setPosition(start);
+                rest.copy(index, timeMillis, input, end, schemas);
+            }
+        });
+        return new EventPage(
+                page.firstIndex(),
+                page.lastIndex(),
+                page.timeMillis(),
+                rest.build().events());
+    }
+
     /** Passes each command on a page to {@code visitor}, in order. */
     static void read(EventPage page, ValueCodec codec, Visitor visitor) throws CodecException {
         Input input = new Input(page.events().toArrayUnsafe());

@@ -61,7 +61,7 @@ final class HistoryBackfill {
     private void onPending(long index, EventPage next) {
         Optional<EventPageSource> others = retention.others().filter(EventPageSource::hasReplicas);
         long nowNanos = platform.nanoTime();
-        if (next.firstIndex() <= index) {
+        if (next.firstIndex() <= index || !retention.isOn()) { // Without retention, gaps are normal; see HistoryPurge.
             store(index, next);
         } else if (others.isEmpty()) {
             onUnavailable(index, next, nowNanos);

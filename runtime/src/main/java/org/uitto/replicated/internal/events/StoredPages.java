@@ -1,11 +1,15 @@
 package org.uitto.replicated.internal.events;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +28,23 @@ final class StoredPages {
     private final ActorContext<Input> context;
     private final HistorySetup setup;
     private final Runnable onChange;
+    private final BiFunction<HistorySetup, Consumer<HistoryNotice>, Props> props;
+    private final List<CompletableFuture<?>> results = new ArrayList<>();
     private @Nullable ActorRef store;
     private long lastIndex;
     private boolean isOpen;
     private boolean isBusy;
 
-    /** @param onChange runs when the store has opened, completed a write or failed */
-    StoredPages(ActorContext<Input> context, HistorySetup setup, Runnable onChange) {
+    /**
+     * @param props creates the props of the store from its setup and the receiver of its notices
+     * @param onChange runs when the store has opened, completed a write or failed
+     */
+    StoredPages(
+            ActorContext<Input> context,
+            HistorySetup setup,
+            BiFunction<HistorySetup, Consumer<HistoryNotice>, Props> props,
+            Runnable onChange) {
+        this.props = props;
         this.context = context;
         this.setup = setup;
         this.onChange = onChange;
@@ -40,7 +54,7 @@ final class StoredPages {
     private void open() {
         var feed = context.getSelf();
         Consumer<HistoryNotice> notices = notice -> feed.tell(new HistoryTask(() -> onNotice(notice)));
-        ActorRef opened = Adapter.actorOf(context, HistoryStore.notifying(setup, notices));
+        ActorRef opened = Adapter.actorOf(context, props.apply(setup, notices));
         context.watchWith(Adapter.toTyped(opened), new HistoryTask(this::onTerminated));
         store = opened;
         isBusy = true;
@@ -60,6 +74,8 @@ final class StoredPages {
                         setup.persistenceId(),
                         REOPEN_DELAY.toSeconds());
         store = null;
+        results.forEach(StoredPages::failUnavailable);
+        results.clear();
         isOpen = false;
         isBusy = true;
         context.scheduleOnce(REOPEN_DELAY, context.getSelf(), new HistoryTask(this::open));
@@ -94,6 +110,21 @@ final class StoredPages {
     /** Deletes all pages. The store must be {@linkplain #isIdle() idle}. */
     void clear() {
         write(new HistoryStore.Clear());
+    }
+
+    /** Sends a request that completes {@code result}, which fails if the store does. */
+    void request(Object request, CompletableFuture<?> result) {
+        results.removeIf(CompletableFuture::isDone);
+        if (store == null) {
+            failUnavailable(result);
+        } else {
+            results.add(result);
+            store.tell(request, ActorRef.noSender());
+        }
+    }
+
+    private static void failUnavailable(CompletableFuture<?> result) {
+        result.completeExceptionally(new IllegalStateException("the journal has failed; see the log"));
     }
 
     private void write(Object request) {

@@ -223,6 +223,13 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
         }
     }
 
+    /**
+     * Requests how far this replica is with an erasure.
+     *
+     * @param entityId empty for the latest erasure of any entity
+     */
+    record GetErasure(String entityId, ActorRef<ErasureProgress> replyTo) implements ReplicaInput {}
+
     /** The group now accepts chunked messages. Local only. */
     record ChunkingEnabled() implements ReplicaInput {}
 

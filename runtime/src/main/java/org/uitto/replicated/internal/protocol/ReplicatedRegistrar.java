@@ -80,6 +80,8 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
     private static final int GET_EVENTS = 163;
     private static final int EVENT_PAGE = 164;
     private static final int SOURCED_PAGE = 169;
+    private static final int GET_ERASURE = 492;
+    private static final int ERASURE_PROGRESS = 493;
 
     // Flags in the varint padding of the term of a LeaderInfo.
     private static final int ACCEPTS_CHUNKS = 1;
@@ -153,6 +155,30 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                                     index.value(),
                                     index.note() > 0 ? LineageSerializer.read(input, limits) : Lineage.UNKNOWN);
                         }));
+        registrations.register(
+                ReplicaInput.GetErasure.class,
+                GET_ERASURE,
+                new FunctionSerializer<>(
+                        (output, query) -> {
+                            output.writeString(query.entityId());
+                            refs.writeRef(output, query.replyTo());
+                        },
+                        input -> new ReplicaInput.GetErasure(LogLayout.text(input), refs.readRef(input))));
+        registrations.register(
+                ErasureProgress.class,
+                ERASURE_PROGRESS,
+                new FunctionSerializer<>(
+                        (output, progress) -> {
+                            output.writeVarLong(progress.appliedIndex(), true);
+                            output.writeVarLong(progress.erasureIndex(), true);
+                            output.writeVarLong(progress.purgedIndex(), true);
+                            output.writeString(progress.activity());
+                        },
+                        input -> new ErasureProgress(
+                                input.readVarLong(true),
+                                input.readVarLong(true),
+                                input.readVarLong(true),
+                                LogLayout.text(input))));
         registrations.register(GetLeader.class, GET_LEADER, onlyRef(refs, GetLeader::replyTo, GetLeader::new));
         registrations.register(
                 GetReplicaStatus.class,

@@ -2,7 +2,10 @@ package org.uitto.replicated.internal.protocol;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored replies of one session, by sequence number, for retries by its proxy. Bounded by the proxy's commands in
@@ -20,6 +23,12 @@ public final class SessionReplyCache {
 
     private long endNumber;
     private long largeBytes;
+
+    /** The replies below this number, except {@link #lateNumbers}, are written as evicted; see {@link #excludeFromSnapshots}. */
+    private long excludedBelow;
+
+    /** The numbers below {@link #excludedBelow} whose replies were stored after it was set. */
+    private @Nullable Set<Long> lateNumbers;
 
     /** Creates an empty window that starts at {@code firstNumber}. */
     public SessionReplyCache(long firstNumber) {
@@ -69,6 +78,10 @@ public final class SessionReplyCache {
             grow();
         }
         replies[indexOf(number)] = reply;
+        if (number < excludedBelow) {
+            lateNumbers = lateNumbers == null ? new HashSet<>() : lateNumbers;
+            lateNumbers.add(number);
+        }
         largeBytes += isLarge(reply) ? reply.length : 0;
         endNumber = Math.max(endNumber, number + 1);
     }
@@ -108,6 +121,21 @@ public final class SessionReplyCache {
         return before - largeBytes;
     }
 
+    /**
+     * Makes {@link #write} treat the replies so far as evicted. They stay in memory for retries. Large ones are evicted
+     * there too: their total size decides later evictions, which must be the same after a snapshot is restored.
+     */
+    public void excludeFromSnapshots() {
+        evictLarge(Long.MAX_VALUE);
+        excludedBelow = endNumber;
+        lateNumbers = null;
+    }
+
+    private byte[] replyForSnapshot(long number) {
+        boolean isExcluded = number < excludedBelow && (lateNumbers == null || !lateNumbers.contains(number));
+        return isExcluded && reply(number).length > 0 ? EVICTED : reply(number);
+    }
+
     private int indexOf(long number) {
         return (int) (number & (replies.length - 1));
     }
@@ -130,8 +158,9 @@ public final class SessionReplyCache {
         for (long n = firstNumber; n < endNumber; n++) {
             if (contains(n)) {
                 output.writeVarLong(n - firstNumber, true);
-                output.writeVarInt(reply(n).length, true);
-                output.writeBytes(reply(n));
+                byte[] reply = replyForSnapshot(n);
+                output.writeVarInt(reply.length, true);
+                output.writeBytes(reply);
             }
         }
     }

@@ -360,9 +360,11 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void reply(PendingCommand command, Replied replied) {
         if (SessionReplyCache.isEvicted(replied.value())) {
             command.replyHandler()
-                    .failed(new ReplicationException.UnknownOutcome(
-                            "The command was handled, but its reply was lost and is no longer stored: it was large, and "
-                                    + setup.group() + " keeps only the most recent large replies"));
+                    .failed(
+                            new ReplicationException.UnknownOutcome(
+                                    "The command was handled, but its reply was lost and is no longer stored: "
+                                            + setup.group()
+                                            + " keeps only the most recent large replies, and discards replies when an entity is erased"));
             return;
         }
         try {

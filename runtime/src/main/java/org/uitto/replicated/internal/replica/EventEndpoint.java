@@ -9,17 +9,22 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
+import org.uitto.replicated.internal.erasure.Erasures;
+import org.uitto.replicated.internal.events.ErasedEventFilter;
 import org.uitto.replicated.internal.events.EventFeed;
 import org.uitto.replicated.internal.events.EventFeed.FeedSetup;
 import org.uitto.replicated.internal.events.EventRetention;
+import org.uitto.replicated.internal.events.HistoryPurge;
+import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RaftInput;
 
 /**
  * Passes requests for committed events to the replica's {@link EventFeed}, a separate actor, so that readers cannot
- * delay the replica. The feed starts on the first request, or immediately if events are retained. Not thread-safe.
+ * delay the replica. The feed starts on the first request, or immediately if events are retained or entities were erased. Erasures also start the {@link Purger}. Not thread-safe.
  */
 final class EventEndpoint {
     private final ActorContext<ReplicaInput> context;
@@ -29,6 +34,8 @@ final class EventEndpoint {
     private final LongSupplier clock;
     private final LogLineageTracker lineage;
     private @Nullable ActorRef<EventFeed.Input> feed;
+    private @Nullable ActorRef<Purger.Input> purger;
+    private Erasures sentErasures = Erasures.NONE;
     private long firstIndex = 1;
     private long firstTerm;
     private PerTermEventSchemas sentSchemas = PerTermEventSchemas.NONE;
@@ -66,7 +73,7 @@ final class EventEndpoint {
                     DispatcherSelector.sameAsParent());
             context.watch(open); // If the feed fails, the replica restarts with it.
             feed = open;
-            applied();
+            sendApplied();
         }
         return open;
     }
@@ -86,6 +93,40 @@ final class EventEndpoint {
 
     /** Notifies the feed that more entries are applied. */
     void applied() {
+        if (!applied.erasures().equals(sentErasures)) {
+            onErasuresChanged();
+        }
+        sendApplied();
+    }
+
+    /** A replica whose history has no persistence id runs in a test without a disk to purge. */
+    private void onErasuresChanged() {
+        sentErasures = applied.erasures();
+        if (retention.persistenceId().isEmpty()) {
+            return;
+        }
+        feed().tell(new HistoryPurge.SetFilter(new ErasedEventFilter(sentErasures, applied::entityOf)));
+        if (purger == null) {
+            purger = context.spawn(
+                    Purger.create(new Purger.Parts(context.getSelf(), raft, feed())),
+                    "purger",
+                    DispatcherSelector.sameAsParent());
+            context.watch(purger);
+        }
+        purger.tell(new Purger.Erased(sentErasures.lastIndex()));
+    }
+
+    void request(GetErasure request) {
+        Erasures erasures = applied.erasures();
+        long index = request.entityId().isEmpty() ? erasures.lastIndex() : erasures.indexOf(request.entityId());
+        if (purger == null) {
+            request.replyTo().tell(new ErasureProgress(applied.index(), index, 0, ""));
+        } else {
+            purger.tell(new Purger.Report(applied.index(), index, request.replyTo()));
+        }
+    }
+
+    private void sendApplied() {
         if (feed != null) {
             if (!applied.schemas().equals(sentSchemas)) {
                 sentSchemas = applied.schemas();

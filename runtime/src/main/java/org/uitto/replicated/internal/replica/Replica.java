@@ -270,6 +270,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(ReadBatch.class, handling(reads::handle))
                 .onMessage(ChunkingEnabled.class, handling(agreed -> onChunkingEnabled()))
                 .onMessage(GetEvents.class, handling(events::request))
+                .onMessage(ReplicaInput.GetErasure.class, handling(events::request))
                 .onMessage(FromRaftStatus.class, handling(reply -> onRaftStatus(reply.status())))
                 .onMessage(GetReplicaStatus.class, handling(statuses::handle))
                 .onMessage(GetStateError.class, handling(statuses::replyWithStateError))

@@ -153,6 +153,11 @@ public final class Sessions {
         }
     }
 
+    /** Keeps the replies so far out of all later snapshots, because any of them may contain data of an erased entity. */
+    public void excludeRepliesFromSnapshots() {
+        byId.values().forEach(session -> session.replies.excludeFromSnapshots());
+    }
+
     /** Sets the group's time back after a clock that was ahead. Every session keeps its age. */
     public void setTimeBack(long newTimeMillis) {
         long backMillis = Math.max(0, timeMillis - newTimeMillis);

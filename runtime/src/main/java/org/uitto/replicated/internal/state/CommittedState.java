@@ -27,6 +27,7 @@ import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
@@ -35,6 +36,8 @@ import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.erasure.ErasingHost;
+import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandKey;
 import org.uitto.replicated.internal.session.SessionEntry;
@@ -61,6 +64,8 @@ public final class CommittedState<Event, State> {
 
     private @Nullable NestedBehaviorHost host;
     private NestedBehaviorHost.@Nullable Failures failures;
+    private @Nullable ErasingHost erasingHost;
+    private Erasures erasures = Erasures.NONE;
     private AgreedProtocolVersion version = new AgreedProtocolVersion();
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
     private State state;
@@ -114,6 +119,7 @@ public final class CommittedState<Event, State> {
     public void attachHost(NestedBehaviorHost hosting, AgreedProtocolVersion agreed) {
         host = hosting;
         failures = hosting.failures().orElse(null);
+        erasingHost = hosting instanceof ErasingHost erasing ? erasing : null;
         version = agreed;
     }
 
@@ -147,6 +153,26 @@ public final class CommittedState<Event, State> {
 
     public Sessions sessions() {
         return sessions;
+    }
+
+    /** Returns the entities that the applied entries have erased. */
+    public Erasures erasures() {
+        return erasures;
+    }
+
+    /**
+     * Returns the entity of the serialized event at the position of {@code events}, and advances past the event. May be
+     * called by any thread, with a codec of its own.
+     */
+    public Optional<String> entityOf(Input events, ClassShapes writtenAs, ValueCodec reader) {
+        int start = events.position();
+        Optional<Object> event;
+        try {
+            event = Optional.of(reader.read(events, writtenAs, omission -> {}));
+        } catch (CodecException e) {
+            event = placeholder(events, start, writtenAs);
+        }
+        return erasingHost == null ? Optional.empty() : event.flatMap(erasingHost::entityOf);
     }
 
     /** Returns the lineage of the applied entries. */
@@ -220,6 +246,9 @@ public final class CommittedState<Event, State> {
                         Proposed<Event, State> proposed = handler.committed();
                         record(proposed.entry);
                         state = proposed.stateAfter;
+                        if (erasingHost != null) {
+                            Inside.events(proposed.effect).forEach(this::recordIfErasure);
+                        }
                     } else {
                         entry.setBuffer(array, offset, length);
                         CommandEntry command = CommandEntry.read(entry);
@@ -259,12 +288,22 @@ public final class CommittedState<Event, State> {
     private void readEvents() throws CodecException {
         while (!entry.end()) {
             Optional<Event> event = event(schemas, index);
+            if (event.isPresent()) {
+                recordIfErasure(event.get());
+            }
             if (event.isPresent() && skipped.isEmpty()) {
                 pendingEvents.add(event.get());
             } else {
                 applyPending();
                 state = after(state, event);
             }
+        }
+    }
+
+    private void recordIfErasure(Event event) {
+        if (erasingHost != null && event != null && erasingHost.isErasure(event)) {
+            erasures = erasures.with(erasingHost.entityOf(event).orElseThrow(), index);
+            sessions.excludeRepliesFromSnapshots();
         }
     }
 
@@ -399,7 +438,8 @@ public final class CommittedState<Event, State> {
         } catch (CodecException e) {
             // A class that a running leader knows indicates a rolling update: then this node should not lead.
             boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
-            Optional<Object> placeholder = isFromNewerLeader ? Optional.empty() : placeholder(start, writtenAs);
+            Optional<Object> placeholder =
+                    isFromNewerLeader ? Optional.empty() : placeholder(entry, start, writtenAs.schemas());
             if (placeholder.isEmpty()) {
                 skip(Extent.EVENTS, unknownIn(e, atIndex));
             }
@@ -407,15 +447,15 @@ public final class CommittedState<Event, State> {
         }
     }
 
-    /** Offers the host the unreadable value between {@code start} and the position of {@link #entry}; see {@link ValueCodec} for its layout. */
-    private Optional<Object> placeholder(int start, PerTermEventSchemas writtenAs) {
-        Input value = new Input(entry.getBuffer(), start, entry.position() - start);
+    /** Offers the host the unreadable value between {@code start} and the position of {@code from}; see {@link ValueCodec} for its layout. */
+    private Optional<Object> placeholder(Input from, int start, ClassShapes writtenAs) {
+        Input value = new Input(from.getBuffer(), start, from.position() - start);
         if (failures == null || value.readInt() != codec.kryoIdentifier()) {
             return Optional.empty();
         }
         String manifest = String.valueOf(value.readString());
         return value.readInt() == value.limit() - value.position()
-                ? failures.placeholder(manifest, value, writtenAs.schemas())
+                ? failures.placeholder(manifest, value, writtenAs)
                 : Optional.empty();
     }
 
@@ -483,6 +523,7 @@ public final class CommittedState<Event, State> {
         // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
         lineage =
                 metadata.get(EntryMetadata.LINEAGE).map(LineageFormat::ofBytes).orElse(lineage);
+        erasures = metadata.get(EntryMetadata.ERASURES).map(Erasures::ofBytes).orElse(Erasures.NONE);
         Optional<byte[]> logSchemas = metadata.get(EntryMetadata.LOG_SCHEMAS);
         schemas = logSchemas.isEmpty()
                 ? PerTermEventSchemas.unknown(position.term())

@@ -19,6 +19,7 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.codec.StateSerializabilityCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
@@ -238,9 +239,13 @@ public final class Snapshotter {
     private Runnable writeTask(SnapshotDraft draft) {
         SnapshotCodec layout = new SnapshotCodec(new ValueCodec(context.getSystem()));
         SnapshotCodec.Content content = applied.content();
-        EntryMetadata logMetadata = metadataOfLog();
+        EntryMetadata otherMetadata = metadataOfLog();
+        Erasures erasures = applied.erasures();
         boolean anySize = isOfAnySize;
         return () -> {
+            EntryMetadata logMetadata = erasures.lastIndex() == 0
+                    ? otherMetadata
+                    : otherMetadata.with(EntryMetadata.ERASURES, erasures.toBytes());
             try {
                 layout.write(
                         content,

@@ -10,6 +10,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -41,6 +42,29 @@ class SessionsTest {
     private boolean isEvicted(long session, long number) {
         return SessionReplyCache.isEvicted(
                 ByteString.fromArrayUnsafe(sessions.reply(session, number).orElseThrow()));
+    }
+
+    @Test
+    void repliesBeforeAnErasureServeRetriesButAreNotWritten() throws CodecException {
+        open(5, 0);
+        sessions.record(command(5, 2, 1, 10));
+        sessions.excludeRepliesFromSnapshots();
+        Sessions restored = Sessions.read(new Input(bytesOf(sessions)));
+
+        for (Sessions replica : List.of(sessions, restored)) {
+            replica.record(command(5, 1, 1, 10)); // Retried, and so handled after its successor.
+        }
+
+        assertFalse(isEvicted(5, 2));
+        assertTrue(SessionReplyCache.isEvicted(
+                ByteString.fromArrayUnsafe(restored.reply(5, 2).orElseThrow())));
+        assertArrayEquals(bytesOf(restored), bytesOf(sessions));
+    }
+
+    private static byte[] bytesOf(Sessions all) {
+        Output output = new Output(64, -1);
+        all.write(output);
+        return output.toBytes();
     }
 
     @Test

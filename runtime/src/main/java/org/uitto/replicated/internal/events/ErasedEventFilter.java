@@ -1,0 +1,45 @@
+package org.uitto.replicated.internal.events;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.Optional;
+import org.uitto.history.EventPage;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.erasure.Erasures;
+
+/**
+ * Removes the events of erased entities from pages. It removes whole commands, each of which belongs to one entity, so the
+ * offsets of other events stay the same. Immutable.
+ */
+public record ErasedEventFilter(Erasures erasures, EntityReader entities) {
+    /** Removes nothing. */
+    static final ErasedEventFilter NONE =
+            new ErasedEventFilter(Erasures.NONE, (events, schemas, codec) -> Optional.empty());
+
+    /** Finds the entity of a serialized event, even if the application's classes cannot read it. Thread-safe. */
+    public interface EntityReader {
+        /** Returns the entity of the event at the position of {@code events}, if it has one, and advances past the event. */
+        Optional<String> entityOf(Input events, ClassShapes schemas, ValueCodec codec);
+    }
+
+    /** Returns {@code page} without erased events. */
+    EventPage apply(EventPage page, ValueCodec codec) {
+        try {
+            return EventPageCodec.without(
+                    page, codec, (index, events, end, schemas) -> isErased(index, events, end, schemas, codec));
+        } catch (CodecException e) {
+            throw new IllegalStateException("Cannot read the events from index " + page.firstIndex(), e);
+        }
+    }
+
+    private boolean isErased(long index, Input events, int end, ClassShapes schemas, ValueCodec codec) {
+        while (index < erasures.lastIndex() && events.position() < end) {
+            Optional<String> entity = entities.entityOf(events, schemas, codec);
+            if (entity.isPresent()) {
+                return index < erasures.indexOf(entity.get());
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,15 @@
+package org.uitto.replicated.internal.protocol;
+
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.uitto.kryo.KryoSerializable;
+
+/**
+ * The reply to {@link ReplicaInput.GetErasure}.
+ *
+ * @param appliedIndex the index of the last entry that the replica has applied
+ * @param erasureIndex the index of the erasure in question, among those entries; 0 if there is none
+ * @param purgedIndex the index up to which, inclusive, erasures have left no data on the replica's disk
+ * @param activity the current step of the replica's purge, or why it has failed
+ */
+public record ErasureProgress(long appliedIndex, long erasureIndex, long purgedIndex, String activity)
+        implements KryoSerializable, DeadLetterSuppression {}

@@ -1,0 +1,252 @@
+package org.uitto.replicated.internal.replica;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.uitto.history.RewritableHistory.PurgeMark;
+import org.uitto.journal.JournalScrubber;
+import org.uitto.log.store.LogStore;
+import org.uitto.platform.Platform;
+import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.internal.events.EventFeed;
+import org.uitto.replicated.internal.events.HistoryPurge;
+import org.uitto.replicated.internal.protocol.ErasureProgress;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.role.internal.RaftInput.StoredLog;
+
+/**
+ * Removes the data of erased entities from one replica's disk. A purge serves all erasures that were applied when it started.
+ * Each step leaves valid data and can be repeated, so a failed step is retried, and after a crash the purge starts over. Only
+ * its completion is stored.
+ */
+final class Purger extends AbstractBehavior<Purger.Input> {
+    /** The pause after a purge is at least this many times as long as its steps took. */
+    private static final int PAUSE_FACTOR = 10;
+
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(200);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+
+    private static final String CORRUPT_LOG =
+            "its journal still has a corrupt log, which it has abandoned. Stop the node,"
+                    + " delete its data and start it again";
+
+    /** The messages of this actor. */
+    sealed interface Input extends NoSerializationVerificationNeeded {}
+
+    /** The replica has applied an erasure at {@code index}, or restored a snapshot with it. */
+    record Erased(long index) implements Input {}
+
+    /** Completes the reply to a {@link ReplicaInput.GetErasure}. */
+    record Report(long appliedIndex, long erasureIndex, ActorRef<ErasureProgress> replyTo) implements Input {}
+
+    private record Task(Runnable step) implements Input {}
+
+    /** The actors of the replica. */
+    record Parts(ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft, ActorRef<EventFeed.Input> feed) {}
+
+    /** A step of a purge. Its result is a task for this actor, which runs before the next step. */
+    private record Step(String activity, Supplier<CompletionStage<Runnable>> start) {}
+
+    private final TimerScheduler<Input> timers;
+    private final Parts parts;
+    private final Platform platform;
+    private final Duration delay;
+
+    /** The index of the latest erasure. */
+    private long erasedIndex;
+
+    /** The index of the latest erasure that a purge has been started for. */
+    private long targetIndex;
+
+    private long purgedIndex;
+    private long snapshotIndex;
+    private long storage;
+    private boolean hasCorruptLog;
+    private boolean isBusy = true;
+    private long workNanos;
+    private String activity = "";
+    private CompletableFuture<SnapshotOutcome> snapshot = new CompletableFuture<>();
+
+    private Purger(ActorContext<Input> context, TimerScheduler<Input> timers, Parts parts) {
+        super(context);
+        this.timers = timers;
+        this.parts = parts;
+        this.platform = Platform.of(context.getSystem());
+        this.delay = context.getSystem().settings().config().getDuration("uitto.erasure.delay");
+        run(
+                List.of(
+                        step("opening the log", () -> ask(parts.raft(), RaftInput.GetStoredLog::new), this::onLog),
+                        step(
+                                "opening the event history",
+                                () -> ask(parts.feed(), HistoryPurge.GetMark::new),
+                                this::onMark)),
+                FIRST_RETRY_DELAY);
+    }
+
+    static Behavior<Input> create(Parts parts) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Purger(context, timers, parts)));
+    }
+
+    @Override
+    public Receive<Input> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Erased.class, erased -> {
+                    erasedIndex = erased.index();
+                    scheduleIfDue();
+                    return this;
+                })
+                .onMessage(Report.class, report -> {
+                    report.replyTo()
+                            .tell(new ErasureProgress(
+                                    report.appliedIndex(), report.erasureIndex(), purgedIndex, activity));
+                    return this;
+                })
+                .onMessage(Task.class, task -> {
+                    task.step().run();
+                    return this;
+                })
+                .build();
+    }
+
+    private void onLog(StoredLog log) {
+        storage = log.storage().value();
+        hasCorruptLog = log.followsCorruptLog();
+    }
+
+    /** A mark is void for a log that was rebuilt since: that may have come from a member that was not purged yet. */
+    private void onMark(PurgeMark mark) {
+        if (mark.storage() == storage) {
+            targetIndex = mark.index();
+            onPurged();
+        }
+    }
+
+    private void onPurged() {
+        purgedIndex = hasCorruptLog ? 0 : targetIndex;
+        parts.feed().tell(new HistoryPurge.Purged(targetIndex));
+    }
+
+    private void scheduleIfDue() {
+        if (!isBusy && erasedIndex > targetIndex) {
+            isBusy = true;
+            activity = "waiting for further erasures (uitto.erasure.delay)";
+            Duration pause = Duration.ofNanos(PAUSE_FACTOR * workNanos);
+            timers.startSingleTimer(Task.class, new Task(this::purge), pause.compareTo(delay) > 0 ? pause : delay);
+        }
+    }
+
+    private void purge() {
+        targetIndex = erasedIndex;
+        workNanos = 0;
+        run(
+                List.of(
+                        step("taking a snapshot", this::takeSnapshot, index -> snapshotIndex = index),
+                        step(
+                                "copying events from the log",
+                                parts.feed(),
+                                done -> new HistoryPurge.Retain(snapshotIndex, done)),
+                        step(
+                                "compacting the log",
+                                parts.raft(),
+                                done -> new RaftInput.PurgeLog(targetIndex, snapshotIndex, done)),
+                        step(
+                                "deleting the previous snapshot",
+                                parts.raft(),
+                                done -> new RaftInput.PurgeSnapshots(targetIndex, done)),
+                        step(
+                                "rewriting the event history",
+                                parts.feed(),
+                                done -> new HistoryPurge.Rewrite(targetIndex, done)),
+                        step("compacting the journal", this::scrubJournal, done -> {}),
+                        step("recording the purge", this::storeMark, done -> onPurged())),
+                FIRST_RETRY_DELAY);
+    }
+
+    private CompletionStage<Long> takeSnapshot() {
+        snapshot = new CompletableFuture<>();
+        parts.replica()
+                .tell(new ReplicaInput.TakeSnapshot(getContext()
+                        .messageAdapter(SnapshotOutcome.class, outcome -> new Task(() -> snapshot.complete(outcome)))));
+        return snapshot.thenApply(outcome -> switch (outcome.result()) {
+            case TAKEN, NOTHING_NEW -> outcome.index();
+            default -> throw new IllegalStateException(outcome.trouble().orElse("another one is in progress"));
+        });
+    }
+
+    private CompletionStage<Void> scrubJournal() {
+        org.apache.pekko.actor.ActorSystem system =
+                Adapter.toClassic(getContext().getSystem());
+        return JournalScrubber.of(system).scrub(system.settings().config().getString(LogStore.JOURNAL_SETTING));
+    }
+
+    private CompletionStage<Void> storeMark() {
+        return ask(parts.feed(), done -> new HistoryPurge.SetMark(new PurgeMark(targetIndex, storage), done));
+    }
+
+    private void run(List<Step> steps, Duration retryDelay) {
+        if (steps.isEmpty()) {
+            isBusy = false;
+            activity = hasCorruptLog ? CORRUPT_LOG : "";
+            scheduleIfDue();
+            return;
+        }
+        Step step = steps.get(0);
+        activity = step.activity();
+        long startNanos = platform.nanoTime();
+        getContext()
+                .pipeToSelf(
+                        step.start().get(),
+                        (result, failure) -> new Task(() -> {
+                            if (failure == null) {
+                                workNanos += platform.nanoTime() - startNanos;
+                                result.run();
+                                run(steps.subList(1, steps.size()), FIRST_RETRY_DELAY);
+                            } else {
+                                retry(steps, retryDelay, failure);
+                            }
+                        }));
+    }
+
+    private void retry(List<Step> steps, Duration retryDelay, Throwable failure) {
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        activity = "retrying, because " + steps.get(0).activity() + " failed: " + cause.getMessage();
+        Duration doubled = retryDelay.multipliedBy(2);
+        Duration nextDelay = doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
+        if (retryDelay.equals(MAX_RETRY_DELAY)) {
+            getContext().getLog().warn("The data of erased entities is still on this node's disk; {}", activity);
+        }
+        timers.startSingleTimer(Task.class, new Task(() -> run(steps, nextDelay)), retryDelay);
+    }
+
+    private static <T> Step step(String activity, Supplier<CompletionStage<T>> start, Consumer<T> onResult) {
+        return new Step(activity, () -> start.get().thenApply(result -> () -> onResult.accept(result)));
+    }
+
+    private static <M> Step step(String activity, ActorRef<M> actor, Function<CompletableFuture<Void>, M> request) {
+        return step(activity, () -> ask(actor, request), done -> {});
+    }
+
+    private static <M, T> CompletionStage<T> ask(ActorRef<M> actor, Function<CompletableFuture<T>, M> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        actor.tell(request.apply(result));
+        return result;
+    }
+}

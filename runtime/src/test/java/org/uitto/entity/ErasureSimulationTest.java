@@ -1,0 +1,26 @@
+package org.uitto.entity;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the {@link ErasureSimulation}. {@code -Duitto.erasure.seeds} sets the number of seeds of the longer test. */
+class ErasureSimulationTest {
+    private static void run(long firstSeed, long count) {
+        assertAll(LongStream.range(firstSeed, firstSeed + count)
+                .mapToObj(seed -> () -> assertAll("seed " + seed, () -> new ErasureSimulation(seed).run())));
+    }
+
+    @Test
+    void erasureSurvivesCrashes() {
+        run(1, 3);
+    }
+
+    @Test
+    @Tag("thorough")
+    void erasureSurvivesCrashesWithMoreSeeds() {
+        run(4, Long.getLong("uitto.erasure.seeds", 20));
+    }
+}

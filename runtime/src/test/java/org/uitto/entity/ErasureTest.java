@@ -1,0 +1,277 @@
+package org.uitto.entity;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.LoopbackCluster;
+import org.uitto.Operations;
+import org.uitto.Raft;
+import org.uitto.backup.BackupChain;
+import org.uitto.backup.Backups;
+import org.uitto.backup.Restore;
+import org.uitto.entity.Notebook.Fault;
+import org.uitto.events.EventEnvelope;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.ErasureStatus;
+import org.uitto.replicated.MembershipOutcome;
+
+/** Erases entities on nodes with real disks, and searches all their files for the erased text. */
+@Timeout(300)
+class ErasureTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final String GROUP = Notebook.KEY.group();
+    private static final String SECRET = "1 Secret Lane";
+
+    /** Kryo changes the last byte of a string, so files are searched for less than {@link #SECRET}. */
+    private static final String MARKER = "Secret";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private LoopbackCluster cluster = clusterOf("a");
+    private String settings = "uitto.events.keep = all";
+
+    private static LoopbackCluster clusterOf(String... nodes) {
+        return new LoopbackCluster(ConfigFactory.parseString("""
+                        uitto.log.snapshot-store = "uitto.snapshot-store"
+                        uitto.erasure.delay = 100 ms
+                        uitto.proxy.give-up-after = 90 s
+                        """).withFallback(Notebook.REGISTRATIONS), nodes);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        Notebook.ofClasses = Fault.NONE;
+    }
+
+    private String disk(String name) {
+        return settings + """
+
+                uitto.journal { directory = "%s", segment-size = 1 MiB, reserve = 1 MiB }
+                uitto.snapshot-store.directory = "%s"
+                """.formatted(folder.resolve(name + "/journal"), folder.resolve(name + "/snapshots"));
+    }
+
+    private void start(String... nodes) {
+        for (String node : nodes) {
+            startOn(node, node);
+        }
+    }
+
+    private void startOn(String node, String disk) {
+        cluster.stop(node);
+        ActorSystem<Void> system = cluster.startNode(node, disk(disk));
+        ClusterSharding.get(system)
+                .init(Entity.of(
+                        Notebook.KEY, context -> new Notebook(context.getEntityId(), Fault.NONE, system.ignoreRef())));
+    }
+
+    private static <T> T joined(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(2, TimeUnit.MINUTES);
+    }
+
+    private Operations operations() {
+        return Raft.get(cluster.system("a")).operations();
+    }
+
+    private EntityErasure erasure() {
+        return EntityErasure.of(cluster.system("a"));
+    }
+
+    private void change(MembershipChange change) throws Exception {
+        assertEquals(
+                MembershipOutcome.Result.DONE,
+                joined(operations().changeMembers(GROUP, change, PATIENCE)).result());
+    }
+
+    private void upgrade() throws Exception {
+        write("bob", "first");
+        change(MembershipChange.NONE.agreeingOn(3));
+    }
+
+    private int write(String id, String line) throws Exception {
+        return joined(ClusterSharding.get(cluster.system("a"))
+                .entityRefFor(Notebook.KEY, id)
+                .<Integer>ask(replyTo -> new Notebook.Write(line, replyTo), PATIENCE));
+    }
+
+    private void takeSnapshot(String node) throws Exception {
+        joined(operations().takeSnapshot(GROUP, cluster.contact(node), PATIENCE));
+    }
+
+    private void eraseCompletely(String id) throws Exception {
+        joined(erasure().erase(Notebook.KEY, id, PATIENCE));
+        assertCompletes(id);
+    }
+
+    private void assertCompletes(String id) throws Exception {
+        assertEquals(new ErasureStatus(true, List.of()), joined(erasure().awaitCompletion(Notebook.KEY, id, PATIENCE)));
+    }
+
+    private List<EventEnvelope<EntityEvent>> events(String node, String id) throws Exception {
+        ActorSystem<Void> system = cluster.system(node);
+        return joined(Events.of(system)
+                .currentEventsByEntityId(Notebook.KEY, id, EventOffset.NONE)
+                .runWith(Sink.seq(), system));
+    }
+
+    private List<String> lines(String node, String id) throws Exception {
+        return events(node, id).stream()
+                .map(envelope -> envelope.event() instanceof EntityEvent.Happened happened
+                        ? ((Notebook.Written) happened.event()).line()
+                        : "deleted")
+                .toList();
+    }
+
+    /** Returns the files with the marker, relative to the folder of all nodes. */
+    private List<Path> filesWithSecret() throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try {
+                    // Closing a lock file would release the lock of this process.
+                    if (!file.endsWith("lock")
+                            && Files.readString(file, ISO_8859_1).contains(MARKER)) {
+                        found.add(folder.relativize(file));
+                    }
+                } catch (NoSuchFileException e) {
+                    return filesWithSecret(); // The journal has renamed it.
+                }
+            }
+        }
+        return found;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"all", "log"})
+    void removesOneEntityFromAllFilesAndKeepsTheOthers(String keep) throws Exception {
+        settings = "uitto.events.keep = " + keep;
+        start("a");
+        upgrade();
+        for (int round = 0; round < 3; round++) {
+            write("ann", SECRET);
+            write("bob", "line " + round);
+            takeSnapshot("a");
+        }
+        write("ann", SECRET);
+        List<EventEnvelope<EntityEvent>> ofBob = events("a", "bob");
+        assertTrue(filesWithSecret().size() >= 3, "two snapshots and a segment");
+        assertFalse(joined(erasure().status(Notebook.KEY, "ann", PATIENCE)).isErased());
+
+        joined(erasure().erase(Notebook.KEY, "ann", PATIENCE));
+        assertEquals(List.of("deleted"), lines("a", "ann"));
+        assertEquals(1, write("ann", "new life"));
+        assertCompletes("ann");
+
+        assertEquals(List.of(), filesWithSecret());
+        start("a");
+        assertEquals(ofBob, events("a", "bob"));
+        assertEquals(List.of("deleted", "new life"), lines("a", "ann"));
+        assertEquals(5, write("bob", "last"));
+        assertCompletes("ann");
+    }
+
+    @Test
+    void isRefusedBeforeTheUpgrade() throws Exception {
+        start("a");
+        write("ann", SECRET);
+
+        ExecutionException failure =
+                assertThrows(ExecutionException.class, () -> joined(erasure().erase(Notebook.KEY, "ann", PATIENCE)));
+
+        assertInstanceOf(IllegalStateException.class, failure.getCause());
+        assertTrue(failure.toString().contains("run upgrade"), failure::toString);
+        assertEquals(List.of(SECRET), lines("a", "ann"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void erasesEventsThatTheClassesCannotReadAndStaysErasedInANewBackup() throws Exception {
+        start("a");
+        upgrade();
+        write("ann", SECRET);
+        write("ann", Notebook.POISON);
+        Notebook.ofClasses = Fault.EVENT_CONSTRUCTOR;
+        start("a");
+
+        eraseCompletely("ann");
+        Path backup = folder.resolve("backup.uitto");
+        joined(operations().backups().make(new Backups.Wanted(List.of(), backup, Optional.empty(), PATIENCE)));
+        cluster.stop("a");
+        Restore.to(cluster.settingsOf("a", disk("restored")), BackupChain.endingWith(backup));
+        startOn("a", "restored");
+
+        assertEquals(List.of("deleted"), lines("a", "ann"));
+        assertEquals(List.of("first"), lines("a", "bob"));
+        assertCompletes("ann");
+        assertEquals(List.of(), filesWithSecret());
+    }
+
+    @Test
+    @Tag("long")
+    void reachesAMemberThatWasDownAndOneThatJoinsLater() throws Exception {
+        cluster = clusterOf("a", "b", "c", "d").withJoining("d");
+        start("a", "b", "c");
+        upgrade();
+        write("ann", SECRET);
+        assertEquals(List.of(SECRET), lines("c", "ann"));
+        takeSnapshot("c");
+        cluster.stop("c");
+
+        joined(erasure().erase(Notebook.KEY, "ann", PATIENCE));
+        ErasureStatus status;
+        do {
+            status = joined(erasure().status(Notebook.KEY, PATIENCE));
+        } while (status.outstanding().size() > 1);
+        assertEquals(
+                List.of(new ErasureStatus.Outstanding(GROUP, "c", "no reply from " + cluster.contact("c"))),
+                status.outstanding());
+        assertEquals(
+                List.of(Path.of("c")),
+                filesWithSecret().stream()
+                        .map(file -> file.getName(0))
+                        .distinct()
+                        .toList());
+
+        start("c", "d");
+        change(MembershipChange.NONE.replacing(new NodeId("b"), new NodeId("d"), Member.at(cluster.contact("d"))));
+        assertCompletes("ann");
+
+        assertEquals(List.of(), filesWithSecret());
+        for (String node : List.of("a", "c", "d")) {
+            assertEquals(List.of("deleted"), lines(node, "ann"));
+            assertEquals(List.of("first"), lines(node, "bob"));
+        }
+    }
+}

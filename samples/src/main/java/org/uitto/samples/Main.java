@@ -16,6 +16,7 @@ import org.uitto.tools.journal.JournalCommand;
 import org.uitto.tools.node.NodeCommand;
 import org.uitto.tools.operations.BackupCommand;
 import org.uitto.tools.operations.BalanceCommand;
+import org.uitto.tools.operations.EraseCommand;
 import org.uitto.tools.operations.GroupsCommand;
 import org.uitto.tools.operations.MembersCommand;
 import org.uitto.tools.operations.RecoverCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Command;
             TopCommand.class,
             TransferCommand.class,
             SnapshotCommand.class,
+            EraseCommand.class,
             MembersCommand.class,
             BalanceCommand.class,
             UpgradeCommand.class,

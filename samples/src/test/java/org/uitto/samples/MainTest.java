@@ -42,6 +42,7 @@ class MainTest {
                 "top",
                 "transfer",
                 "snapshot",
+                "erase",
                 "members",
                 "members list",
                 "members add",

@@ -19,7 +19,11 @@ record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoC
 
     /** Starts a node with its files in {@code folder} and waits until it is the leader. */
     static NodeInThisProcess start(Path folder) throws IOException {
-        Config settings = OneNode.settings(folder);
+        return start(folder, OneNode.settings(folder));
+    }
+
+    /** Like {@link #start(Path)}, with settings that extend those of {@link OneNode}. */
+    static NodeInThisProcess start(Path folder, Config settings) throws IOException {
         Path client = Files.writeString(
                 folder.resolve("client.conf"),
                 "include required(file(\"" + Path.of("../config/client.conf").toAbsolutePath() + "\"))\n"

@@ -46,10 +46,15 @@ final class ClusterOptions {
 
     /** Runs {@code task} with a temporary client actor system, and returns its result. */
     <T> T withClient(Function<Raft, T> task) {
+        return withSystem(system -> task.apply(Raft.get(system)));
+    }
+
+    /** Like {@link #withClient}, for a task that needs the actor system. */
+    <T> T withSystem(Function<ActorSystem<?>, T> task) {
         timeout();
         ActorSystem<Void> system = ActorSystems.startClient(EnvironmentSettings.ofClient(spec, config));
         try {
-            return task.apply(Raft.get(system));
+            return task.apply(system);
         } finally {
             ActorSystems.stopClient(system);
         }

@@ -1,0 +1,143 @@
+package org.uitto.tools.operations;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import org.uitto.Raft;
+import org.uitto.entity.EntityErasure;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.log.GroupId;
+import org.uitto.replicated.ErasureStatus;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.OutputFormat;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code erase}: erases an entity permanently, or reports the progress of its erasure. */
+@Command(
+        name = "erase",
+        description =
+                "Erases the state and the events of an entity from the disks of all members. This cannot be undone. Without --yes it only reports whether the entity was erased, and which members still have its data.")
+public final class EraseCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputFormat format = new OutputFormat();
+
+    @Parameters(index = "0", paramLabel = "TYPE", description = "The name of the entity type.")
+    private String type = "";
+
+    @Parameters(index = "1", paramLabel = "ID", description = "The id of the entity.")
+    private String id = "";
+
+    @Option(names = "--yes", description = "Perform the erasure.")
+    private boolean yes;
+
+    @Option(
+            names = "--wait",
+            defaultValue = "60",
+            paramLabel = "SECONDS",
+            description = "How long to wait for all members after the erasure. Default: ${DEFAULT-VALUE} s.")
+    private double waitSeconds = 60;
+
+    @Override
+    public Integer call() {
+        Duration wait = cluster.seconds("--wait", waitSeconds);
+        try {
+            EntityTypeKey<Object> key = EntityTypeKey.create(Object.class, type);
+            return cluster.withSystem(system -> {
+                Optional<String> missing = ClusterView.query(Raft.get(system), cluster.timeout())
+                        .notFoundMessage(new GroupId(key.group()));
+                return missing.map(reason -> fail("refused", reason, ExitCode.FAILED))
+                        .orElseGet(() -> run(EntityErasure.of(system), key, wait));
+            });
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private int run(EntityErasure erasure, EntityTypeKey<?> key, Duration wait) {
+        Duration timeout = cluster.timeout().multipliedBy(4); // Each call takes several requests.
+        if (yes) {
+            try {
+                erasure.erase(key, id, timeout).toCompletableFuture().join();
+            } catch (CompletionException e) {
+                int exitCode = e.getCause() instanceof ReplicationException failure
+                        ? ExitCode.of(failure)
+                        : e.getCause() instanceof TimeoutException ? ExitCode.UNKNOWN : ExitCode.FAILED;
+                return fail(exitCode == ExitCode.UNKNOWN ? "unknown" : "refused", reasonOf(e), exitCode);
+            }
+        }
+        try {
+
+            return report((yes ? erasure.awaitCompletion(key, id, wait) : erasure.status(key, id, timeout))
+                    .toCompletableFuture()
+                    .join());
+        } catch (CompletionException e) {
+            return fail("unknown", (yes ? "The erasure is committed. " : "") + reasonOf(e), ExitCode.FAILED);
+        }
+    }
+
+    private static String reasonOf(CompletionException failure) {
+        return String.valueOf((failure.getCause() == null ? failure : failure.getCause()).getMessage());
+    }
+
+    private int report(ErasureStatus status) {
+        String entity = type + " \"" + id + "\"";
+        if (status.isComplete()) {
+            printJson("done", status, "");
+            printText(entity + " is erased from the disks of all members. Backups may still contain it.");
+            return ExitCode.OK;
+        } else if (status.isErased()) {
+            printJson("under-way", status, "");
+            printText(entity + " is erased, but may still be on the disks of these members:");
+            status.outstanding().forEach(member -> printText("  " + member.node() + ": " + member.reason()));
+            printText("They continue on their own. To check again, run this command without --yes.");
+        } else {
+            printJson("not-erased", status, "");
+            printText(entity + " was never erased. To erase it permanently, run this command again with --yes.");
+        }
+        return ExitCode.FAILED;
+    }
+
+    private int fail(String result, String reason, int exitCode) {
+        printJson(result, new ErasureStatus(false, List.of()), reason);
+        spec.commandLine().getErr().println(reason);
+        return exitCode;
+    }
+
+    private void printJson(String result, ErasureStatus status, String reason) {
+        format.printJson(
+                spec.commandLine().getOut(),
+                () -> new JsonLine()
+                        .put("type", type)
+                        .put("id", id)
+                        .put("result", result)
+                        .put(
+                                "outstanding",
+                                status.outstanding().stream()
+                                        .map(member -> new JsonLine()
+                                                .put("node", member.node())
+                                                .put("reason", member.reason()))
+                                        .toList())
+                        .put("reason", reason));
+    }
+
+    private void printText(String text) {
+        format.printText(spec.commandLine().getOut(), text);
+    }
+}

@@ -1,0 +1,130 @@
+package org.uitto.samples;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityErasure;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.ErasureStatus;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.samples.docs.OneNode;
+
+/** Runs the code and the commands of docs/guide/erasure.md, on an entity whose cached reply also holds its data. */
+@Tag("thorough")
+@Timeout(300)
+class ErasurePageTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    record Move(String street, ActorRef<Address> replyTo) implements KryoSerializable {}
+
+    record Address(String street) implements KryoSerializable {}
+
+    static final class Customer extends ReplicatedBehavior<Move, Address, Address> {
+        static final EntityTypeKey<Move> KEY = EntityTypeKey.create(Move.class, "Customer");
+
+        @Override
+        protected Address emptyState() {
+            return new Address("");
+        }
+
+        @Override
+        protected CommandHandler<Move, Address, Address> commandHandler() {
+            return (state, move) ->
+                    Effect().persist(new Address(move.street())).thenReply(move.replyTo(), after -> after);
+        }
+
+        @Override
+        protected EventHandler<Address, Address> eventHandler() {
+            return (state, moved) -> moved;
+        }
+    }
+
+    private static CompletionStage<ErasureStatus> eraseAnna(ActorSystem<?> system) {
+        EntityErasure erasure = EntityErasure.of(system);
+        CompletionStage<ErasureStatus> status = erasure.erase(Customer.KEY, "anna", Duration.ofSeconds(30))
+                .thenCompose(done -> erasure.awaitCompletion(Customer.KEY, "anna", Duration.ofMinutes(5)));
+        return status;
+    }
+
+    @Test
+    void theApiAndTheCommandLeaveNoDataInAnyFile() throws IOException {
+        Config settings = ConfigFactory.parseString("""
+                uitto.erasure.delay = 10 ms
+                uitto.entities.groups = 2
+                uitto.journal { segment-size = 1 MiB, reserve = 1 MiB }
+                uitto.kryo.registrations {
+                  "org.uitto.samples.ErasurePageTest$Move" = 5001
+                  "org.uitto.samples.ErasurePageTest$Address" = 5002
+                }
+                """).withFallback(OneNode.settings(folder));
+        try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
+            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+            move(node, "anna", "1 Hidden Lane");
+            move(node, "ben", "2 Private Road");
+            assertRuns(node, 1, "run upgrade", "erase", "Customer", "ben", "--yes");
+            assertRuns(node, 0, "agreed", "upgrade", "--yes");
+            assertRuns(node, 1, "\"not-erased\"", "erase", "Customer", "ben", "--json");
+            assertTrue(isInAnyFile("Private"));
+
+            assertRuns(node, 0, "erased from the disks of all members", "erase", "Customer", "ben", "--yes");
+            assertFalse(isInAnyFile("Private"));
+            assertTrue(isInAnyFile("Hidden"));
+
+            assertTrue(eraseAnna(node.system()).toCompletableFuture().join().isComplete());
+            assertFalse(isInAnyFile("Hidden"));
+            assertRuns(node, 1, "Did you mean", "erase", "Costumer", "ben");
+        }
+    }
+
+    private static void move(NodeInThisProcess node, String id, String street) {
+        ClusterSharding.get(node.system())
+                .entityRefFor(Customer.KEY, id)
+                .<Address>ask(replyTo -> new Move(street, replyTo), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private static void assertRuns(NodeInThisProcess node, int exitCode, String text, String... command) {
+        CommandRun run = CommandRun.of(Stream.concat(
+                        Stream.of(command),
+                        Stream.of("--timeout", "60", "--config", node.client().toString()))
+                .toArray(String[]::new));
+        assertEquals(exitCode, run.exitCode(), run::toString);
+        assertTrue((run.out() + run.err()).contains(text), run::toString);
+    }
+
+    private boolean isInAnyFile(String text) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (!file.endsWith("lock") && Files.readString(file, ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

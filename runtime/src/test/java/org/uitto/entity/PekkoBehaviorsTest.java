@@ -287,6 +287,35 @@ class PekkoBehaviorsTest {
         assertEquals(link, codec.wake(codec.rest(link)));
     }
 
+    record Route(EntityRef<Dial> next) implements Locker.Data {}
+
+    @Test
+    void acceptsAnEntityRefInEventsAndStates() {
+        EntityRef<Dial> left = new EntityRef<>(KIT.system(), DIALS, "left");
+        for (Object value : List.of(new Route(left), new Link(List.of(left)))) {
+            var host = Rehearsal.of(Entity.of(
+                            DIALS, entity -> new DurableStateBehavior<Dial, Object>(PersistenceId.ofUniqueId("route")) {
+                                @Override
+                                public Object emptyState() {
+                                    return "";
+                                }
+
+                                @Override
+                                public CommandHandler<Dial, Object> commandHandler() {
+                                    return (state, dial) ->
+                                            Effect().persist(value).thenReply(dial.replyTo(), Object::toString);
+                                }
+                            })
+                    .hostBehavior(KIT.system()));
+            EntityCommand<Dial> command = new ShardingEnvelope<>("route", new Dial(1, Rehearsal.asker()));
+
+            assertEquals(
+                    value.toString(),
+                    host.handle(host.handle(host.emptyState(), command).state(), command)
+                            .reply());
+        }
+    }
+
     @Test
     void triesCasesInTheOrderOfTheirStates() {
         EffectFactories<String, Integer> effects = EffectFactories.instance();

@@ -38,6 +38,7 @@ import org.uitto.replicated.internal.events.LocalFirstEventPages;
 import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.DiskConditions;
 import org.uitto.testkit.SeededRandom;
@@ -90,7 +91,7 @@ final class ErasureSimulation {
                 world,
                 world.boot(CONFIG),
                 NODES,
-                SimulatedCluster.withElectionTimeout(Duration.ofMillis(300), Duration.ofMillis(600)),
+                settings(),
                 random.chance(0.5) ? random.between(300, 2_000) : Long.MAX_VALUE,
                 node -> new HaltDetector());
         system = cluster.system().system();
@@ -101,6 +102,21 @@ final class ErasureSimulation {
         CompletableFuture<ActorRef<Object>> client = new CompletableFuture<>();
         cluster.startClient(new NodeId("client"), client::complete);
         proxy = await(client).orElseThrow();
+    }
+
+    /** Messages hold many entries, so that a follower that catches up stores entries from both sides of an erasure together. */
+    private static RaftSettings settings() {
+        return new RaftSettings(
+                Duration.ofMillis(50),
+                Duration.ofMillis(300),
+                Duration.ofMillis(600),
+                Duration.ofMillis(200),
+                8_000,
+                2,
+                64_000,
+                2_000,
+                500,
+                500);
     }
 
     private final class HaltDetector implements RoleObserver {

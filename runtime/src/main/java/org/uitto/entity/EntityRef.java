@@ -136,7 +136,7 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     }
 
     /**
-     * Deletes the entity. A later command finds a new entity with the empty state.
+     * Deletes the entity. A later command finds a new entity with the empty state. Its events stay readable; {@link EntityErasure} removes them too.
      *
      * @return whether the entity existed
      */

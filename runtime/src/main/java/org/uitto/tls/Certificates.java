@@ -17,6 +17,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
+import org.uitto.tls.internal.Expiry;
 
 /**
  * The TLS certificates that an actor system has seen: its own, and those of the nodes that it has connected to. Empty

@@ -3,6 +3,8 @@ package org.uitto.tls;
 import java.time.Instant;
 import java.util.Locale;
 import org.uitto.tls.FailureReportingEngine.NotTlsException;
+import org.uitto.tls.internal.CertificateRejectedException;
+import org.uitto.tls.internal.Expiry;
 
 /** Explains a failed TLS handshake to the operator. */
 final class HandshakeFailure {

@@ -18,6 +18,7 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.tls.internal.Expiry;
 import org.uitto.tls.internal.HandshakeFailureLog;
 import scala.Option;
 import scala.concurrent.ExecutionContext;

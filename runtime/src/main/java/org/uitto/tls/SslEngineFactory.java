@@ -7,6 +7,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.pekko.event.MarkerLoggingAdapter;
 import org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider;
+import org.uitto.tls.internal.ExplainingTrustManager;
 
 /** Pekko's SSL engine provider, bound to one snapshot of the key files. */
 final class SslEngineFactory extends ConfigSSLEngineProvider {
@@ -50,7 +51,7 @@ final class SslEngineFactory extends ConfigSSLEngineProvider {
     public TrustManager[] trustManagers() {
         return Arrays.stream(super.trustManagers())
                 .map(manager -> manager instanceof X509ExtendedTrustManager delegate
-                        ? new ExplainingTrustManager(delegate, SSLTrustStore())
+                        ? new ExplainingTrustManager(delegate, SSLTrustStore(), reason -> {})
                         : manager)
                 .toArray(TrustManager[]::new);
     }

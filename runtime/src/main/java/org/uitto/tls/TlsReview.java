@@ -10,6 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.uitto.settings.Finding;
+import org.uitto.tls.internal.Expiry;
 
 /**
  * Checks the TLS configuration at startup. With unusable keys, a system could connect to no peer and would not report

@@ -1,4 +1,4 @@
-/** Authorization of backups, membership changes, upgrades and recovery by an operator's certificate. Not for applications. */
+/** Certificate checks and messages that remoting shares with the client ports of the services. Not for applications. */
 @NullMarked
 package org.uitto.tls.internal;
 

@@ -6,18 +6,13 @@ import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 import com.typesafe.config.Config;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.uitto.Raft;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.chat.Chat;
-import org.uitto.samples.clusterpage.ClusterPage;
-import org.uitto.samples.clusterpage.NodeActions;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.metrics.MonitoringRoutes;
 import org.uitto.tools.web.SameOriginFilter;
@@ -46,11 +41,7 @@ final class NodeRoutes {
         if (web.own().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        ClusterPage cluster = ClusterPage.start(
-                system,
-                web.addresses(),
-                web.actions() ? Optional.of(new NodeActions(Raft.get(system), contacts(config))) : Optional.empty());
-        routes.add(pathPrefix("cluster", cluster::route));
+        routes.add(MonitoringRoutes.clusterPage(system, web));
         WebAddress own = web.own().get();
         SameOriginFilter filter = new SameOriginFilter(own, web.pages());
         web.exposureWarning(config).ifPresent(opening -> system.log().warn("{}", opening));
@@ -60,12 +51,5 @@ final class NodeRoutes {
         Route served = concat(MonitoringRoutes.of(system, web), filter.around(all));
         return WebServer.serve(system, own, web.bindHost().orElse(own.host()), served)
                 .thenApply(binding -> Optional.of(own));
-    }
-
-    private static Map<String, String> contacts(Config config) {
-        Map<String, String> contacts = new TreeMap<>();
-        config.getObject("uitto.members")
-                .forEach((node, contact) -> contacts.put(node, String.valueOf(contact.unwrapped())));
-        return contacts;
     }
 }

@@ -37,6 +37,7 @@ final class EtcdServer {
      */
     static ReplicaHaltDetector start(ActorSystem<?> system, InetSocketAddress address, EtcdSettings settings) {
         Executor executor = newExecutor();
+        settings.tls().ifPresent(tls -> tls.watch(system));
         EtcdMembers members = EtcdMembers.of(system.settings().config(), settings, address);
         EtcdNode node = new EtcdNode(system, executor, members, settings.limits());
         int maxRequestBytes = settings.maxRequestBytes();

@@ -1,18 +1,14 @@
 package org.uitto.samples.etcd;
 
 import com.typesafe.config.Config;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLException;
 import org.uitto.node.Contact;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ServiceSettings;
+import org.uitto.tools.tls.ServerTls;
 
 /**
  * The {@code uitto-etcd} settings, documented in {@code reference.conf}.
@@ -28,7 +24,7 @@ record EtcdSettings(
         Map<String, Contact> addresses,
         int maxRequestBytes,
         Duration progressInterval,
-        Optional<SslContext> tls) {
+        Optional<ServerTls<SslContext>> tls) {
     private static final String ROOT = "uitto-etcd";
     private static final long MIB = 1024 * 1024;
 
@@ -61,29 +57,8 @@ record EtcdSettings(
                     all.addresses(),
                     (int) Math.min(maxRequestBytes, settings.getBytes("uitto.proxy.max-command-bytes")),
                     progressInterval,
-                    tls(all));
+                    all.tls(PortUnificationHandler::newTlsContext));
         });
-    }
-
-    private static SslContextBuilder builder(ServiceSettings.TlsFiles files) {
-        SslContextBuilder builder = SslContextBuilder.forServer(files.certificate(), files.key());
-        files.trustedCa().ifPresent(ca -> builder.trustManager(ca).clientAuth(ClientAuth.REQUIRE));
-        return builder;
-    }
-
-    private static Optional<SslContext> tls(ServiceSettings all) throws SSLException {
-        Optional<SslContextBuilder> tls = all.tls().map(EtcdSettings::builder);
-        return tls.isEmpty()
-                ? Optional.empty()
-                : Optional.of(GrpcSslContexts.configure(tls.get())
-                        // A client that offers both gets HTTP/1.1, which serves the JSON gateway.
-                        .applicationProtocolConfig(new ApplicationProtocolConfig(
-                                ApplicationProtocolConfig.Protocol.ALPN,
-                                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                                "http/1.1",
-                                "h2"))
-                        .build());
     }
 
     /** Returns the scheme prefix of client URLs. */

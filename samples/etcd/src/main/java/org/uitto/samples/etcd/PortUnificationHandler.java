@@ -1,6 +1,7 @@
 package org.uitto.samples.etcd;
 
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
@@ -12,15 +13,23 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.timeout.ReadTimeoutHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import org.uitto.tools.tls.ServerTls;
 
 /**
  * Serves gRPC and JSON over HTTP on one port, as etcd does, by detecting the protocol from a connection's first bytes.
@@ -28,16 +37,32 @@ import java.util.function.Consumer;
 final class PortUnificationHandler implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
-    private final Optional<SslContext> tls;
+    private final Optional<ServerTls<SslContext>> tls;
     private final Consumer<ChannelPipeline> json;
 
     /**
      * @param tls the TLS context that all clients must use, if TLS is enabled
      * @param json configures a connection for JSON over HTTP
      */
-    PortUnificationHandler(Optional<SslContext> tls, Consumer<ChannelPipeline> json) {
+    PortUnificationHandler(Optional<ServerTls<SslContext>> tls, Consumer<ChannelPipeline> json) {
         this.tls = tls;
         this.json = json;
+    }
+
+    /** Builds the TLS context of the port; a {@link ServerTls.ContextFactory}. */
+    static SslContext newTlsContext(PrivateKey key, List<X509Certificate> chain, Optional<TrustManager> clients)
+            throws SSLException {
+        SslContextBuilder builder = SslContextBuilder.forServer(key, chain);
+        clients.ifPresent(trust -> builder.trustManager(trust).clientAuth(ClientAuth.REQUIRE));
+        return GrpcSslContexts.configure(builder)
+                // A client that offers both gets HTTP/1.1, which serves the JSON gateway.
+                .applicationProtocolConfig(new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        "http/1.1",
+                        "h2"))
+                .build();
     }
 
     @Override
@@ -78,8 +103,8 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
         public void handlerAdded(ChannelHandlerContext client) {
             connections.add(client.channel());
             client.pipeline().addBefore(client.name(), null, new ReadTimeoutHandler(2, TimeUnit.MINUTES));
-            tls.ifPresent(
-                    context -> client.pipeline().addBefore(client.name(), null, context.newHandler(client.alloc())));
+            tls.ifPresent(keys -> client.pipeline()
+                    .addBefore(client.name(), null, keys.context().newHandler(client.alloc())));
         }
 
         @Override

@@ -7,24 +7,31 @@ import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 
-import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.uitto.Raft;
 import org.uitto.health.Live;
+import org.uitto.samples.clusterpage.ClusterPage;
+import org.uitto.samples.clusterpage.NodeActions;
+import org.uitto.tools.web.SameOriginFilter;
+import org.uitto.tools.web.WebAddress;
+import org.uitto.tools.web.WebFiles;
 import org.uitto.tools.web.WebServer;
 import org.uitto.tools.web.WebSettings;
 
-/** The routes {@code /ready}, {@code /live} and {@code /metrics} of a node. */
+/** The routes {@code /ready}, {@code /live}, {@code /metrics} and {@code /cluster} of a node. */
 public final class MonitoringRoutes {
     private static final Duration READINESS_TIMEOUT = Duration.ofSeconds(1);
 
     private MonitoringRoutes() {}
 
-    /** Returns the routes; without {@code /metrics} if {@code uitto-web.metrics} is off. */
+    /** Returns the routes for probes and scrapes; without {@code /metrics} if {@code uitto-web.metrics} is off. */
     public static Route of(ActorSystem<?> system, WebSettings web) {
         Route health = concat(pathPrefix("ready", () -> ready(system)), pathPrefix("live", () -> live(system)));
         if (!system.settings().config().getBoolean("uitto-web.metrics")) {
@@ -34,18 +41,38 @@ public final class MonitoringRoutes {
         return concat(health, pathPrefix("metrics", () -> metrics));
     }
 
-    /** Serves only these routes, if the node has an address in {@code uitto-web.addresses}. A failure to listen is logged. */
-    public static void serve(ActorSystem<?> system) {
-        Config config = system.settings().config();
-        WebSettings web = WebSettings.of(config, config.getString("uitto.node"));
-        web.own()
-                .ifPresent(own -> WebServer.serve(system, own, web.bindHost().orElse(own.host()), of(system, web))
-                        .whenComplete((binding, failure) -> {
-                            if (failure != null) {
-                                system.log()
-                                        .warn("/metrics, /ready and /live are not served: {}", failure.getMessage());
-                            }
-                        }));
+    /** Starts the cluster page and returns its route, which must be put behind a {@link SameOriginFilter}. */
+    public static Route clusterPage(ActorSystem<?> system, WebSettings web) {
+        Map<String, String> members = new TreeMap<>();
+        system.settings()
+                .config()
+                .getObject("uitto.members")
+                .forEach((node, address) -> members.put(node, String.valueOf(address.unwrapped())));
+        ClusterPage page = ClusterPage.start(
+                system,
+                web.addresses(),
+                web.actions() ? Optional.of(new NodeActions(Raft.get(system), members)) : Optional.empty());
+        return pathPrefix("cluster", page::route);
+    }
+
+    /** Serves only these routes, at this node's address {@code own}. A failure to listen is logged. */
+    public static void serve(ActorSystem<?> system, WebSettings web, WebAddress own) {
+        Route routes = of(system, web);
+        try {
+            Class.forName("com.fasterxml.jackson.databind.ObjectMapper"); // An optional dependency of the page.
+            Route page = concat(WebFiles.redirectRootTo("/cluster/"), clusterPage(system, web));
+            routes = concat(routes, new SameOriginFilter(own, web.pages()).around(page));
+        } catch (ClassNotFoundException e) {
+            system.log().warn("The cluster page is not served. Add jackson-databind to the class path.");
+        }
+        web.exposureWarning(system.settings().config())
+                .ifPresent(warning -> system.log().warn("{}", warning));
+        WebServer.serve(system, own, web.bindHost().orElse(own.host()), routes).whenComplete((binding, failure) -> {
+            if (failure != null) {
+                system.log()
+                        .warn("/metrics, /ready, /live and the cluster page are not served: {}", failure.getMessage());
+            }
+        });
     }
 
     /**

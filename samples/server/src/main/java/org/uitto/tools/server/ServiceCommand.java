@@ -1,6 +1,7 @@
 package org.uitto.tools.server;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.uitto.access.internal.ListeningHost;
 import org.uitto.node.Contact;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.EnvironmentSettings;
@@ -63,6 +63,13 @@ public abstract class ServiceCommand implements Callable<Integer> {
             description = "Accept only clients with a certificate signed by this CA.")
     private String trustedCa = "";
 
+    @Option(
+            names = "--web-address",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Serve /metrics, /ready, /live and the cluster page at this address. Default: the node's address in uitto-web.addresses; none for a single node.")
+    private @Nullable String webAddress;
+
     @ArgGroup
     private DataOrConfig source = new DataOrConfig();
 
@@ -110,7 +117,7 @@ public abstract class ServiceCommand implements Callable<Integer> {
         Contact address =
                 addresses(settings).getOrDefault(settings.getString("uitto.node"), new Contact(LOOPBACK, defaultPort));
         String atHost = host == null ? address.host() : host;
-        warnIfOpen(settings, new ListeningHost(atHost));
+        new ServiceSettings(settings, "uitto-" + name).exposureWarning(atHost).ifPresent(this::warn);
         try (ServingNode node = start(settings, atHost, port == null ? address.port() : port)) {
             PrintWriter out = spec.commandLine().getOut();
             // A configured node prints its journal folder, which restore tells the operator to expect.
@@ -131,20 +138,9 @@ public abstract class ServiceCommand implements Callable<Integer> {
         }
     }
 
-    private void warnIfOpen(Config settings, ListeningHost listening) {
-        Config service = settings.getConfig("uitto-" + name);
-        boolean canHavePassword = service.hasPath("password");
-        boolean authenticates = !service.getString("tls.trusted-ca-file").isEmpty()
-                || (canHavePassword && !service.getString("password").isEmpty());
-        if (listening.isOpenToOthers() && !authenticates) {
-            spec.commandLine()
-                    .getErr()
-                    .println("Warning: " + name + " listens at " + listening
-                            + " without authentication, so anyone who reaches the port can read and change all data. Require client"
-                            + " certificates with --cert-file, --key-file and --trusted-ca-file"
-                            + (canHavePassword ? ", or set uitto-" + name + ".password." : "."));
-            spec.commandLine().getErr().flush();
-        }
+    private void warn(String warning) {
+        spec.commandLine().getErr().println("Warning: " + warning);
+        spec.commandLine().getErr().flush();
     }
 
     private boolean isConfigured() {
@@ -162,6 +158,10 @@ public abstract class ServiceCommand implements Callable<Integer> {
                         "uitto-" + name + ".tls." + file.getKey(), ConfigValueFactory.fromAnyRef(file.getValue()));
             }
         }
-        return settings;
+        return webAddress == null
+                ? settings
+                : settings.withValue(
+                        ConfigUtil.joinPath("uitto-web", "addresses", settings.getString("uitto.node")),
+                        ConfigValueFactory.fromAnyRef(webAddress, "--web-address"));
     }
 }

@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import javax.net.ssl.SSLException;
+import org.uitto.access.internal.ListeningHost;
 import org.uitto.node.Contact;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.tls.ServerTls;
 
 /**
  * The settings common to all services that a node offers to clients, such as etcd.
@@ -93,6 +95,26 @@ public record ServiceSettings(Config settings, String root) {
     public static Contact contact(InetSocketAddress address) {
         String host = address.getHostString();
         return new Contact(host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host, address.getPort());
+    }
+
+    /** Returns the TLS context of the client port, or empty if clients connect without TLS. */
+    public <C> Optional<ServerTls<C>> tls(ServerTls.ContextFactory<C> factory) {
+        return ServerTls.of(settings, path("tls"), factory);
+    }
+
+    /** Returns a warning if other machines can reach {@code host}, and the settings require no authentication. */
+    public Optional<String> exposureWarning(String host) {
+        ListeningHost listening = new ListeningHost(host);
+        boolean canHavePassword = settings.hasPath(path("password"));
+        boolean authenticates = !settings.getString(path("tls.trusted-ca-file")).isEmpty()
+                || (canHavePassword && !settings.getString(path("password")).isEmpty());
+        if (authenticates || !listening.isOpenToOthers()) {
+            return Optional.empty();
+        }
+        return Optional.of(root.replaceFirst("^uitto-", "") + " listens at " + listening
+                + " without authentication, so anyone who reaches the port can read and change all data. Require client"
+                + " certificates with --cert-file, --key-file and --trusted-ca-file (" + path("tls") + ")"
+                + (canHavePassword ? ", or set " + path("password") + "." : "."));
     }
 
     /**

@@ -107,15 +107,16 @@ public final class ServingNode implements AutoCloseable {
     /** Pekko HTTP and Micrometer are optional dependencies: they are loaded only if this node has a web address. */
     private static void serveMonitoring(ActorSystem<?> system) {
         Config settings = system.settings().config();
-        if (WebSettings.of(settings, settings.getString("uitto.node")).own().isEmpty()) {
+        WebSettings web = WebSettings.of(settings, settings.getString("uitto.node"));
+        if (web.own().isEmpty()) {
             return;
         }
         try {
-            MonitoringRoutes.serve(system);
+            MonitoringRoutes.serve(system, web, web.own().get());
         } catch (NoClassDefFoundError e) {
             system.log()
                     .warn(
-                            "/metrics, /ready and /live are not served: class {} is missing. Add pekko-http and"
+                            "/metrics, /ready, /live and the cluster page are not served: class {} is missing. Add pekko-http and"
                                     + " micrometer-registry-prometheus to the class path, or remove this node from uitto-web.addresses.",
                             e.getMessage());
         }

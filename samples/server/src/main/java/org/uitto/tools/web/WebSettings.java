@@ -85,7 +85,7 @@ public record WebSettings(
         return Optional.of(
                 setting + " (" + config.getValue(setting).origin().description()
                         + "): the pages of this node are open to the network at " + host
-                        + ", over plain HTTP and without authentication: anyone who can reach them can read and write the chat, and see the cluster page"
+                        + ", over plain HTTP and without authentication: anyone who can reach them can read the metrics, use the chat sample if it runs, and see the cluster page"
                         + (actions ? ", including its leadership transfer" : "") + ". Set " + BIND_HOST
                         + " = \"127.0.0.1\", and put a proxy with authentication and TLS in front of it, see docs/operate/security.md.");
     }

@@ -1,24 +1,28 @@
-package org.uitto.tls;
+package org.uitto.tls.internal;
 
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Delegates to Java's trust manager, and explains in the exception why a certificate is rejected. */
-final class ExplainingTrustManager extends X509ExtendedTrustManager {
+public final class ExplainingTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager delegate;
     private final String trustStore;
+    private final Consumer<String> onRejected;
 
     /**
      * Wraps {@code delegate}.
      *
      * @param trustStore the file that holds the trusted CAs
+     * @param onRejected also receives each explanation
      */
-    ExplainingTrustManager(X509ExtendedTrustManager delegate, String trustStore) {
+    public ExplainingTrustManager(X509ExtendedTrustManager delegate, String trustStore, Consumer<String> onRejected) {
+        this.onRejected = onRejected;
         this.delegate = delegate;
         this.trustStore = trustStore;
     }
@@ -32,7 +36,12 @@ final class ExplainingTrustManager extends X509ExtendedTrustManager {
         try {
             check.run();
         } catch (CertificateException e) {
-            throw chain.length == 0 ? e : new CertificateRejectedException(explain(chain[0], e), e);
+            if (chain.length == 0) {
+                throw e;
+            }
+            String explanation = explain(chain[0], e);
+            onRejected.accept(explanation);
+            throw new CertificateRejectedException(explanation, e);
         }
     }
 

@@ -1,4 +1,4 @@
-package org.uitto.tls;
+package org.uitto.tls.internal;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -7,18 +7,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Formats certificate expiry messages. */
-final class Expiry {
+public final class Expiry {
     private static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
     private Expiry() {}
 
     /** Formats a time like {@code 2026-12-24T18:00:00Z}. */
-    static String text(Instant time) {
+    public static String text(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** Describes a certificate by its subject, issuer and expiry time. */
-    static String describe(X509Certificate certificate) {
+    public static String describe(X509Certificate certificate) {
         return certificate.getSubjectX500Principal() + ", signed by " + certificate.getIssuerX500Principal()
                 + ", valid until " + text(certificate.getNotAfter().toInstant());
     }
@@ -28,7 +28,7 @@ final class Expiry {
      *
      * @param subject the start of the sentence, such as {@code The certificate of this process}
      */
-    static Optional<String> notice(String subject, Instant expiry, Instant now) {
+    public static Optional<String> notice(String subject, Instant expiry, Instant now) {
         if (now.plus(WARNING_PERIOD).isBefore(expiry)) {
             return Optional.empty();
         }

@@ -79,6 +79,31 @@ class ClientTlsTest {
         assertTrue(response.body().contains("\"clientURLs\":[\"" + etcd.endpoint() + "\"]"), response::body);
     }
 
+    @Test
+    void presentsARenewedCertificateWithAPkcs1KeyWithoutARestart() throws Exception {
+        Process openssl = new ProcessBuilder("sh", "-ec", """
+                openssl genrsa -traditional -out new.key 2048
+                openssl req -new -key new.key -subj /CN=renewed |
+                    openssl x509 -req -CA ca.crt -CAkey ca.key -extfile names -out new.crt -days 2
+                mv new.key server.key
+                mv new.crt server.crt
+                """)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(openssl.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, openssl.waitFor(), output);
+
+        while (!members(certificates.ofClient())
+                .sslSession()
+                .orElseThrow()
+                .getPeerPrincipal()
+                .getName()
+                .equals("CN=renewed")) {
+            Thread.sleep(100);
+        }
+    }
+
     private HttpResponse<String> members(SSLContext context) throws IOException, InterruptedException {
         HttpClient http = HttpClient.newBuilder().sslContext(context).build();
         return http.send(

@@ -22,12 +22,14 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.role.GroupStatus;
 import org.uitto.samples.etcd.RevisionedStore.Answer;
 import org.uitto.samples.etcd.RevisionedStore.Command;
+import org.uitto.samples.etcd.metrics.NodeCounters;
 
 /**
  * This node's replica of the store, and the operations to read and write it. Thread-safe.
@@ -49,6 +51,9 @@ final class EtcdNode {
     private final CommittedStorePublisher local;
     private final ActorRef<Command> store;
     private final EtcdMembers members;
+    private final Limits limits;
+    private final NodeCounters counters = new NodeCounters();
+    private final AtomicLong floor = new AtomicLong();
     private final CompletionStage<Store> caughtUp;
     private final AtomicLong returnedRevision = new AtomicLong();
     private final Map<Executor, Handoff> handoffs = new ConcurrentHashMap<>();
@@ -65,7 +70,14 @@ final class EtcdNode {
         this.members = members;
         this.raft = Raft.get(system);
         this.local = new CommittedStorePublisher(executor);
-        this.store = raft.start(ReplicatedActor.of(RevisionedStore.NAME, () -> new RevisionedStore(limits, local)));
+        this.limits = limits;
+        ReplicaEnvironment environment = new ReplicaEnvironment(
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                () -> group.filter(own -> own.configuration().version() >= ProtocolVersion.THIRD)
+                        .isPresent(),
+                floor::set);
+        this.store = raft.start(
+                ReplicatedActor.of(RevisionedStore.NAME, () -> new RevisionedStore(limits, local, environment)));
         this.caughtUp = retry(
                 () -> readLinearizable().thenCompose(state -> queryStatus().thenApply(seen -> state)), () -> false);
     }
@@ -91,6 +103,19 @@ final class EtcdNode {
         return local;
     }
 
+    Limits limits() {
+        return limits;
+    }
+
+    NodeCounters counters() {
+        return counters;
+    }
+
+    /** Returns the first revision after the latest restore or recovery. A client may have seen other changes before it. */
+    long floor() {
+        return floor.get();
+    }
+
     EtcdMembers members() {
         return members;
     }
@@ -103,6 +128,9 @@ final class EtcdNode {
                     .findFirst()
                     .orElseThrow();
             group = Optional.of(own.group());
+            own.group()
+                    .leader()
+                    .ifPresent(leader -> counters.leaderSeen(own.group().term()));
             return own;
         });
     }
@@ -184,12 +212,14 @@ final class EtcdNode {
      */
     <A extends Answer> CompletionStage<A> execute(Class<A> expected, Function<ActorRef<Answer>, Command> command) {
         Handoff handoff = handoffs.computeIfAbsent(ClientCallContext.current().thread(), this::handoffFor);
+        long startNanos = counters.proposalStarted();
         // Requests that were read together are sent together, so that they share one message.
         CompletionStage<Answer> sent = CompletableFuture.supplyAsync(
                         () -> CompletionStageConverter.direct(AskPattern.<Command, Answer>ask(
                                 store, command::apply, REQUEST_TIMEOUT, system.scheduler())),
                         handoff.toStore())
-                .thenCompose(Function.identity());
+                .thenCompose(Function.identity())
+                .whenComplete((reply, failure) -> counters.proposalFinished(startNanos, failure != null));
         return checkReply(sent, handoff.back()).thenApply(expected::cast);
     }
 

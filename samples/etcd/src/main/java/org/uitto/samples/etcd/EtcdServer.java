@@ -1,24 +1,33 @@
 package org.uitto.samples.etcd;
 
+import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.uitto.access.internal.ListeningHost;
+import org.uitto.journal.JournalWatch;
+import org.uitto.node.Contact;
+import org.uitto.samples.etcd.metrics.GrpcMetrics;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ReplicaHaltDetector;
 import org.uitto.tools.server.ServingNode;
@@ -27,6 +36,16 @@ import org.uitto.tools.server.ServingNode;
 final class EtcdServer {
     /** etcd's allowance for gRPC overhead on top of the request size limit. */
     private static final int OVERHEAD_BYTES = 512 * 1024;
+
+    /** The logger of gRPC's streams. A field, because the logging framework holds it only weakly. */
+    private static final Logger GRPC_STREAM_LOG =
+            Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerStream");
+
+    static {
+        // The client gets the error for an oversized request; a stack trace for each one would only fill the log.
+        GRPC_STREAM_LOG.setFilter(line -> line.getThrown() == null
+                || Status.fromThrowable(line.getThrown()).getCode() != Status.Code.RESOURCE_EXHAUSTED);
+    }
 
     private EtcdServer() {}
 
@@ -41,12 +60,16 @@ final class EtcdServer {
         EtcdMembers members = EtcdMembers.of(system.settings().config(), settings, address);
         EtcdNode node = new EtcdNode(system, executor, members, settings.limits());
         int maxRequestBytes = settings.maxRequestBytes();
-        HttpEndpoints endpoints = new HttpEndpoints(node, settings.limits());
+        GrpcMetrics calls = new GrpcMetrics();
+        JournalWatch.of(Adapter.toClassic(system)).onWritten(node.counters()::journalWritten);
+        HttpEndpoints endpoints = new HttpEndpoints(node, calls);
+        settings.metricsAddresses().forEach(more -> serveEndpoints(system, more, executor, endpoints));
         WaiterQueue waiters = new WaiterQueue(node);
         Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
         PortUnificationHandler negotiator = new PortUnificationHandler(
                 settings.tls(),
-                connection -> JsonGateway.serve(connection, methods, executor, endpoints, maxRequestBytes * 2));
+                connection ->
+                        JsonGateway.serve(connection, methods, executor, endpoints, maxRequestBytes + OVERHEAD_BYTES));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .directExecutor() // The handlers return quickly.
                 .intercept(ClientCallContext::intercept)
@@ -57,15 +80,15 @@ final class EtcdServer {
                 .handshakeTimeout(36_500, TimeUnit.DAYS) // JSON clients never complete a gRPC handshake.
                 .protocolNegotiator(negotiator);
         for (BindableService service : List.of(
-                new KvService(node, maxRequestBytes),
+                new KvService(node, maxRequestBytes, settings.maxTxnOps()),
                 new LeaseService(node),
-                new WatchService(node, settings.progressInterval()),
+                new WatchService(node, settings.progressInterval(), maxRequestBytes),
                 new LockService(node, waiters),
                 new ElectionService(node, waiters),
                 new ClusterService(node),
                 new MaintenanceService(node),
                 new AuthService(node))) {
-            ServerServiceDefinition definition = service.bindService();
+            ServerServiceDefinition definition = calls.measure(service.bindService());
             builder.addService(definition);
             for (ServerMethodDefinition<?, ?> method : definition.getMethods()) {
                 JsonGateway.paths(method.getMethodDescriptor()).forEach(path -> methods.put(path, method));
@@ -76,6 +99,31 @@ final class EtcdServer {
             return new ReplicaHaltDetector(system, node::queryStatus, node.caughtUp());
         } catch (IOException e) {
             throw ServingNode.cannotListen("an etcd", address, e);
+        }
+    }
+
+    /** Serves only the plain HTTP endpoints, without TLS, for probes and scrapes that have no client certificate. */
+    private static void serveEndpoints(
+            ActorSystem<?> system, Contact address, Executor executor, HttpEndpoints endpoints) {
+        PortUnificationHandler negotiator = new PortUnificationHandler(
+                Optional.empty(), connection -> JsonGateway.serve(connection, Map.of(), executor, endpoints, 0));
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(address.host(), address.port()))
+                .directExecutor()
+                .handshakeTimeout(36_500, TimeUnit.DAYS)
+                .protocolNegotiator(negotiator);
+        try {
+            stopOnShutdown(system, builder.build().start(), negotiator);
+        } catch (IOException e) {
+            throw new SettingsRefused("uitto-etcd.metrics-addresses: can't listen at " + address + ": "
+                    + Throwables.getRootCause(e).getMessage() + ". Is another process using the port?");
+        }
+        if (new ListeningHost(address.host()).isOpenToOthers()) {
+            system.log()
+                    .warn(
+                            "uitto-etcd.metrics-addresses: anyone who reaches {} can read this node's metrics and health,"
+                                    + " without authentication. Use a loopback address, or restrict the port with a firewall.",
+                            address);
         }
     }
 

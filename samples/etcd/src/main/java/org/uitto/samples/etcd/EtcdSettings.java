@@ -3,6 +3,7 @@ package org.uitto.samples.etcd;
 import com.typesafe.config.Config;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.uitto.node.Contact;
@@ -14,6 +15,8 @@ import org.uitto.tools.tls.ServerTls;
  * The {@code uitto-etcd} settings, documented in {@code reference.conf}.
  *
  * @param limits the size limits of the store
+ * @param maxTxnOps the maximum number of operations, and of compares, in a transaction including nested ones
+ * @param metricsAddresses the addresses at which this node serves only etcd's health and metrics endpoints
  * @param addresses the configured client address of each node
  * @param maxRequestBytes the maximum size of a write request
  * @param progressInterval the interval of progress notifications on an idle watch
@@ -21,6 +24,8 @@ import org.uitto.tools.tls.ServerTls;
  */
 record EtcdSettings(
         Limits limits,
+        int maxTxnOps,
+        List<Contact> metricsAddresses,
         Map<String, Contact> addresses,
         int maxRequestBytes,
         Duration progressInterval,
@@ -54,11 +59,21 @@ record EtcdSettings(
             all.within("progress-interval", progressInterval.toMillis(), 100, 24 * 60 * 60 * 1000);
             return new EtcdSettings(
                     limits,
+                    (int) all.number("max-txn-ops", 1, 1_000_000),
+                    settings.getStringList(all.path("metrics-addresses")).stream()
+                            .map(text -> contact(all, "metrics-addresses", text))
+                            .toList(),
                     all.addresses(),
                     (int) Math.min(maxRequestBytes, settings.getBytes("uitto.proxy.max-command-bytes")),
                     progressInterval,
                     all.tls(PortUnificationHandler::newTlsContext));
         });
+    }
+
+    private static Contact contact(ServiceSettings all, String name, String text) {
+        return Contact.parse(text)
+                .orElseThrow(() -> new SettingsRefused(all.location(all.path(name)) + "\"" + text
+                        + "\" is not an address. Write it as \"127.0.0.1:2379\"."));
     }
 
     /** Returns the scheme prefix of client URLs. */

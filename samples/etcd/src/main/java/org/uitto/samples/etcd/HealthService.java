@@ -24,13 +24,25 @@ final class HealthService implements BindableService {
                     .setResponseMarshaller(ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
                     .build();
 
+    static final MethodDescriptor<StringValue, Int32Value> WATCH = CHECK.toBuilder()
+            .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+            .setFullMethodName("grpc.health.v1.Health/Watch")
+            .build();
+
     private static final Int32Value SERVING = Int32Value.of(1);
+    private static final Int32Value SERVICE_UNKNOWN = Int32Value.of(3);
 
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder("grpc.health.v1.Health")
                 .addMethod(CHECK, ServerCalls.asyncUnaryCall(HealthService::check))
+                .addMethod(WATCH, ServerCalls.asyncServerStreamingCall(HealthService::watch))
                 .build();
+    }
+
+    /** The status never changes, so the stream stays open after its only message. */
+    private static void watch(StringValue service, StreamObserver<Int32Value> call) {
+        call.onNext(service.getValue().isEmpty() ? SERVING : SERVICE_UNKNOWN);
     }
 
     /** An empty service name means the whole server. */

@@ -8,9 +8,9 @@ import scala.collection.immutable.Vector$;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** An immutable, non-empty sequence of consecutive revisions. An append copies only the last few. */
-record History(Vector<Revision> revisions) {
+record History(Vector<Revision> revisions, DiscardedDeletions discarded) {
     static History of(Revision only) {
-        return new History(Vector$.MODULE$.empty()).append(only);
+        return new History(Vector$.MODULE$.empty(), DiscardedDeletions.startingAt(only.number(), false)).append(only);
     }
 
     Revision oldest() {
@@ -34,14 +34,19 @@ record History(Vector<Revision> revisions) {
 
     /** Drops the revisions before {@code number}, which must be retained. */
     History since(long number) {
-        return new History(revisions.drop(indexOf(number)));
+        int count = indexOf(number);
+        return new History(revisions.drop(count), discarded.with(CollectionConverters.asJava(revisions.take(count))));
+    }
+
+    History with(DiscardedDeletions replacement) {
+        return new History(revisions, replacement);
     }
 
     /** Appends the next revision. */
     @SuppressWarnings("unchecked") // Java cannot resolve Vector's overloads of appended.
     History append(Revision next) {
         Seq<Revision> before = revisions;
-        return new History((Vector<Revision>) before.appended(next));
+        return new History((Vector<Revision>) before.appended(next), discarded);
     }
 
     private int indexOf(long number) {

@@ -8,22 +8,24 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import com.ibm.etcd.api.WatchRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
@@ -41,13 +43,17 @@ import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.samples.etcd.HttpRequestReader.Request;
 
 /**
  * Serves etcd's JSON gateway on one connection; each path maps to a gRPC method. As in etcd, 64-bit numbers are
  * strings, bytes are base64, and default values are omitted.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // As in JsonToGrpcCallAdapter.
-final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class JsonGateway extends SimpleChannelInboundHandler<Request> {
+    private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
     private static final Pattern METHOD =
             Pattern.compile("/v3(?:beta)?/(.*)"); // Clients written for etcd 3.3 use v3beta.
     private static final Map<String, String> IRREGULAR_PATHS = Map.of(
@@ -64,15 +70,19 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
-    private record QueuedRequest(HttpMethod method, String path, String body, boolean hasOrigin) {}
-
     private final Map<String, ServerMethodDefinition<?, ?>> methods;
     private final Executor executor;
     private final HttpEndpoints endpoints;
-    private final Queue<QueuedRequest> queue = new ArrayDeque<>();
+    private final int maxMessageBytes;
+    private final Queue<Request> queue = new ArrayDeque<>();
     private @Nullable JsonToGrpcCallAdapter<?, ?> call;
 
-    private JsonGateway(Map<String, ServerMethodDefinition<?, ?>> methods, Executor executor, HttpEndpoints endpoints) {
+    private JsonGateway(
+            Map<String, ServerMethodDefinition<?, ?>> methods,
+            Executor executor,
+            HttpEndpoints endpoints,
+            int maxMessageBytes) {
+        this.maxMessageBytes = maxMessageBytes;
         this.methods = methods;
         this.executor = executor;
         this.endpoints = endpoints;
@@ -84,18 +94,20 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
      * @param methods by their {@link #paths}
      * @param executor runs the methods
      * @param endpoints the plain HTTP endpoints
+     * @param maxMessageBytes the size limit of a request in gRPC's encoding
      */
     static void serve(
             ChannelPipeline connection,
             Map<String, ServerMethodDefinition<?, ?>> methods,
             Executor executor,
             HttpEndpoints endpoints,
-            int maxRequestBytes) {
+            int maxMessageBytes) {
         connection.addLast(
                 new HttpServerCodec(),
                 new HttpServerKeepAliveHandler(),
-                new HttpObjectAggregator(maxRequestBytes),
-                new JsonGateway(methods, executor, endpoints));
+                new HttpServerExpectContinueHandler(),
+                new HttpRequestReader(maxMessageBytes * 3L / 2), // Base64 adds a third.
+                new JsonGateway(methods, executor, endpoints, maxMessageBytes));
     }
 
     /**
@@ -113,12 +125,8 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     /** Queues the request; a connection's requests are handled one at a time. */
     @Override
-    protected void channelRead0(ChannelHandlerContext client, FullHttpRequest request) {
-        queue.add(new QueuedRequest(
-                request.method(),
-                new QueryStringDecoder(request.uri()).path(),
-                request.content().toString(UTF_8),
-                request.headers().contains(HttpHeaderNames.ORIGIN)));
+    protected void channelRead0(ChannelHandlerContext client, Request request) {
+        queue.add(request);
         client.channel()
                 .config()
                 .setAutoRead(queue.size() == 1); // Reading must continue in order to detect a disconnect.
@@ -144,38 +152,92 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         client.fireChannelInactive();
     }
 
-    private void respond(ChannelHandlerContext client, QueuedRequest queued) {
-        Matcher path = METHOD.matcher(queued.path());
-        ServerMethodDefinition<?, ?> method = path.matches() ? methods.get(path.group(1)) : null;
-        Optional<CompletionStage<HttpEndpoints.Page>> page =
-                queued.method().equals(HttpMethod.GET) ? endpoints.at(queued.path()) : Optional.empty();
-        if (queued.hasOrigin()) { // Only browsers send Origin, and web pages must not reach this server.
-            respond(client, HttpResponseStatus.FORBIDDEN, "{\"error\":\"No web page may ask this server\"}");
-        } else if (page.isPresent()) {
-            page.get().thenAccept(made -> respond(client, response(made.status(), made.text(), made.type())));
-        } else if (method == null) {
-            respond(client, HttpResponseStatus.NOT_FOUND, "{\"error\":\"Not Found\"}");
-        } else if (!queued.method().equals(HttpMethod.POST)) {
-            respond(client, HttpResponseStatus.METHOD_NOT_ALLOWED, "{\"error\":\"Method Not Allowed\"}");
+    @Override
+    public void exceptionCaught(ChannelHandlerContext client, Throwable failure) {
+        LOG.debug("Closing the HTTP connection of {}", client.channel().remoteAddress(), failure);
+        client.close();
+    }
+
+    private void respond(ChannelHandlerContext client, Request request) {
+        HttpRequest head = request.head();
+        Optional<QueryStringDecoder> uri = request.isMalformed() ? Optional.empty() : decode(head.uri());
+        if (uri.isEmpty()) {
+            FullHttpResponse refusal = response(HttpResponseStatus.BAD_REQUEST, "{\"error\":\"Bad Request\"}");
+            HttpUtil.setKeepAlive(refusal, false);
+            client.writeAndFlush(refusal);
+        } else if (head.headers().contains(HttpHeaderNames.ORIGIN)) {
+            // Only browsers send Origin, and web pages must not reach this server.
+            respond(
+                    client,
+                    head,
+                    response(HttpResponseStatus.FORBIDDEN, "{\"error\":\"No web page may ask this server\"}"));
         } else {
-            call(client, method, queued.body());
+            route(client, request, uri.get());
         }
     }
 
-    private void respond(ChannelHandlerContext client, HttpResponseStatus status, String json) {
-        respond(client, response(status, json));
+    /** Returns empty if {@code uri} has an invalid escape sequence. */
+    private static Optional<QueryStringDecoder> decode(String uri) {
+        try {
+            QueryStringDecoder decoder = new QueryStringDecoder(uri);
+            decoder.path();
+            decoder.parameters();
+            return Optional.of(decoder);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
-    private void respond(ChannelHandlerContext client, FullHttpResponse response) {
-        client.writeAndFlush(response).addListener(written -> onResponseWritten(client));
+    private void route(ChannelHandlerContext client, Request request, QueryStringDecoder uri) {
+        HttpRequest head = request.head();
+        Matcher path = METHOD.matcher(uri.path());
+        ServerMethodDefinition<?, ?> method = path.matches() ? methods.get(path.group(1)) : null;
+        Optional<CompletionStage<HttpEndpoints.Page>> page =
+                head.method().equals(HttpMethod.GET) ? endpoints.at(uri.path(), uri.parameters()) : Optional.empty();
+        if (page.isPresent()) {
+            page.get().thenAccept(made -> respond(client, head, response(made.status(), made.text(), made.type())));
+        } else if (method == null) {
+            respond(client, head, response(HttpResponseStatus.NOT_FOUND, "{\"error\":\"Not Found\"}"));
+        } else if (!head.method().equals(HttpMethod.POST)) {
+            respond(
+                    client,
+                    head,
+                    response(HttpResponseStatus.METHOD_NOT_ALLOWED, "{\"error\":\"Method Not Allowed\"}"));
+        } else if (request.body().isEmpty()) {
+            refuseAsTooLarge(client, head, request.bodyBytes());
+        } else {
+            call(client, head, method, request.body().get());
+        }
     }
 
-    private <Q, R> void call(ChannelHandlerContext client, ServerMethodDefinition<Q, R> method, String body) {
+    /** A response in HTTP/1.0 closes the connection. */
+    private void respond(ChannelHandlerContext client, HttpRequest head, FullHttpResponse response) {
+        client.writeAndFlush(response.setProtocolVersion(head.protocolVersion()))
+                .addListener(written -> onResponseWritten(client));
+    }
+
+    private void refuseAsTooLarge(ChannelHandlerContext client, HttpRequest head, long bytes) {
+        Status status = Status.RESOURCE_EXHAUSTED.withDescription(
+                "grpc: received message larger than max (" + bytes + " vs. " + maxMessageBytes + ")");
+        respond(client, head, JsonFailures.response(status, true));
+    }
+
+    private <Q, R> void call(
+            ChannelHandlerContext client, HttpRequest head, ServerMethodDefinition<Q, R> method, String body) {
         try {
             List<Q> requests = parse(method.getMethodDescriptor(), body.isBlank() ? "{}" : body);
-            call = new JsonToGrpcCallAdapter<>(method, requests, client, executor, () -> onResponseWritten(client));
+            int largest = requests.stream()
+                    .mapToInt(each -> ((Message) each).getSerializedSize())
+                    .max()
+                    .orElse(0);
+            if (largest > maxMessageBytes) {
+                refuseAsTooLarge(client, head, largest);
+            } else {
+                call = new JsonToGrpcCallAdapter<>(
+                        method, head, requests, client, executor, () -> onResponseWritten(client));
+            }
         } catch (IOException e) {
-            respond(client, HttpResponseStatus.BAD_REQUEST, JsonFailures.text(JsonFailures.unreadable(e)));
+            respond(client, head, JsonFailures.response(JsonFailures.unreadable(e), true));
         }
     }
 
@@ -187,10 +249,24 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         List<Q> requests = new ArrayList<>();
         try (MappingIterator<JsonNode> each = JSON.readerFor(JsonNode.class).readValues(body)) {
             while (each.hasNextValue()) {
-                requests.add(parseOne(method, each.nextValue().toString()));
+                JsonNode json = each.nextValue();
+                requests.add(withFragmentFlag(parseOne(method, json.toString()), json));
             }
         }
         return requests;
+    }
+
+    /** Adds the field that the parser has skipped, because the generated class lacks it. */
+    @SuppressWarnings("unchecked") // The request keeps its type.
+    private static <Q> Q withFragmentFlag(Q request, JsonNode json) {
+        if (request instanceof WatchRequest watch
+                && watch.hasCreateRequest()
+                && json.findPath("fragment").asBoolean()) {
+            return (Q) watch.toBuilder()
+                    .setCreateRequest(WatchFragments.request(watch.getCreateRequest().toBuilder()))
+                    .build();
+        }
+        return request;
     }
 
     @SuppressWarnings("unchecked") // The request prototype has type Q.

@@ -1,6 +1,8 @@
 package org.uitto.samples.etcd;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -12,10 +14,12 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -25,12 +29,18 @@ import java.util.concurrent.Executor;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the connection, which cancels the call.
 final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
     private final MethodDescriptor<Q, R> method;
+    private final HttpVersion version;
+    private final Attributes attributes;
     private final ChannelHandlerContext client;
     private final Runnable onComplete;
     private final Executor serial;
     private final Listener<Q> service;
     private final boolean isUnary;
+    private String unaryResponse = "";
     private boolean headersSent;
     private volatile boolean isCancelled;
 
@@ -42,6 +52,7 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
      */
     JsonToGrpcCallAdapter(
             ServerMethodDefinition<Q, R> definition,
+            HttpRequest head,
             List<Q> requests,
             ChannelHandlerContext client,
             Executor executor,
@@ -51,7 +62,16 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
         this.onComplete = onComplete;
         this.serial = MoreExecutors.newSequentialExecutor(executor);
         this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
-        this.service = definition.getServerCallHandler().startCall(this, new Metadata());
+        this.version = head.protocolVersion();
+        SslHandler tls = client.pipeline().get(SslHandler.class);
+        this.attributes = tls == null
+                ? Attributes.EMPTY
+                : Attributes.newBuilder()
+                        .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession())
+                        .build();
+        Metadata headers = new Metadata();
+        head.headers().getAll(HttpHeaderNames.AUTHORIZATION).forEach(value -> headers.put(AUTHORIZATION, value));
+        this.service = definition.getServerCallHandler().startCall(this, headers);
         serial.execute(() -> {
             requests.forEach(service::onMessage);
             service.onHalfClose();
@@ -68,7 +88,11 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
     @Override
     public void sendMessage(R message) {
         String json = JsonGateway.print(message);
-        send(isUnary ? json : "{\"result\":" + json + "}\n");
+        if (isUnary) {
+            unaryResponse = json;
+        } else {
+            send("{\"result\":" + json + "}\n");
+        }
     }
 
     private void send(String text) {
@@ -80,9 +104,10 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
     private void startResponse() {
         if (!headersSent) {
             headersSent = true;
-            var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            var response = new DefaultHttpResponse(version, HttpResponseStatus.OK);
             response.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
-            HttpUtil.setTransferEncodingChunked(response, true);
+            // HTTP/1.0 has no chunks: there, closing the connection ends the response.
+            HttpUtil.setTransferEncodingChunked(response, version.isKeepAliveDefault());
             client.write(response);
         }
     }
@@ -90,15 +115,22 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
     @Override
     public void close(Status status, Metadata trailers) {
         HttpObject last = LastHttpContent.EMPTY_LAST_CONTENT;
-        if (status.isOk()) {
+        if (status.isOk() && isUnary) {
+            last = JsonGateway.response(HttpResponseStatus.OK, unaryResponse).setProtocolVersion(version);
+        } else if (status.isOk()) {
             startResponse();
         } else if (headersSent) {
             send(JsonFailures.inStream(status));
         } else {
-            last = JsonFailures.response(status, isUnary);
+            last = JsonFailures.response(status, isUnary).setProtocolVersion(version);
         }
         client.writeAndFlush(last).addListener(written -> onComplete.run());
         serial.execute(service::onComplete);
+    }
+
+    @Override
+    public Attributes getAttributes() {
+        return attributes;
     }
 
     @Override

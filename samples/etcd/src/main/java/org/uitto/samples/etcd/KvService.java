@@ -22,8 +22,10 @@ import java.util.function.Predicate;
 final class KvService extends KVGrpc.KVImplBase {
     private final EtcdNode node;
     private final int maxRequestBytes;
+    private final int maxTxnOps;
 
-    KvService(EtcdNode node, int maxRequestBytes) {
+    KvService(EtcdNode node, int maxRequestBytes, int maxTxnOps) {
+        this.maxTxnOps = maxTxnOps;
         this.node = node;
         this.maxRequestBytes = maxRequestBytes;
     }
@@ -74,7 +76,7 @@ final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
         GrpcReplies.reply(call, () -> {
-            RequestCheck.check(request);
+            RequestCheck.check(request, maxTxnOps);
             if (!all(request, RequestOp::hasRequestRange)) {
                 return write(request);
             }

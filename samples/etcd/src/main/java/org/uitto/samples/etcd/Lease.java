@@ -24,7 +24,7 @@ record Lease(long id, long ttlSeconds, long endsAtMillis, TreePSet<ByteString> k
 
     /** Adds one tick, because the next one may be imminent and a lease must never expire early. */
     private static long expiryMillis(long ttlSeconds, long nowMillis) {
-        return nowMillis + ttlSeconds * 1000 + RevisionedStore.TICK.toMillis();
+        return nowMillis + ttlSeconds * 1000 + LeaseClock.TICK.toMillis();
     }
 
     Lease with(ByteString key) {
@@ -37,6 +37,6 @@ record Lease(long id, long ttlSeconds, long endsAtMillis, TreePSet<ByteString> k
 
     /** Returns the remaining TTL in whole seconds; 0 if the lease is about to expire. */
     long remainingSeconds(long nowMillis) {
-        return Math.max(0, endsAtMillis - RevisionedStore.TICK.toMillis() - nowMillis - 1) / 1000;
+        return Math.max(0, endsAtMillis - LeaseClock.TICK.toMillis() - nowMillis - 1) / 1000;
     }
 }

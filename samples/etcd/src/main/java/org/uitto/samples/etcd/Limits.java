@@ -1,5 +1,7 @@
 package org.uitto.samples.etcd;
 
+import com.ibm.etcd.api.KeyValue;
+
 /**
  * The size limits of a {@link RevisionedStore}, from the {@code uitto-etcd} settings.
  *
@@ -20,13 +22,25 @@ record Limits(long historyRevisions, long historyBytes, long storeBytes, long mi
         return store.latest().storedBytes() > storeBytes;
     }
 
+    /** Returns whether automatic compaction would have discarded everything that {@code store} has discarded. */
+    boolean isHistoryFull(Store store) {
+        long oldestBytes = store.oldest().changes().stream()
+                .mapToLong(KeyValue::getSerializedSize)
+                .sum();
+        return store.revision() - store.oldest().number() >= maxRevisionsOf(store)
+                || store.historyBytes() + oldestBytes > historyBytes;
+    }
+
+    private long maxRevisionsOf(Store store) {
+        return store.bytes() > storeBytes ? Math.min(REVISIONS_WHEN_FULL, historyRevisions) : historyRevisions;
+    }
+
     /**
      * Returns the revision up to which {@code store} should be compacted, or 0. History may exceed its limits by 12.5
      * %, so that compaction runs in batches. A full store keeps only the few revisions that its watchers need.
      */
     long compactionOf(Store store) {
-        long maxRevisions =
-                store.bytes() > storeBytes ? Math.min(REVISIONS_WHEN_FULL, historyRevisions) : historyRevisions;
+        long maxRevisions = maxRevisionsOf(store);
         long revisions = store.revision() - store.oldest().number();
         if (revisions <= maxRevisions + maxRevisions / 8 && store.historyBytes() <= historyBytes + historyBytes / 8) {
             return 0;

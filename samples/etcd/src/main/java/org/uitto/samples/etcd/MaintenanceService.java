@@ -30,7 +30,7 @@ import org.uitto.role.GroupStatus;
 /** The parts of etcd's {@code Maintenance} service that apply to Uitto. */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** The etcd version that this server reports; clients use it to detect features. */
-    static final String ETCD_VERSION = "3.4.23";
+    static final String ETCD_VERSION = "3.5.24";
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 

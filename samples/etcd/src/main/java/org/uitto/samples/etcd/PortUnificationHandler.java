@@ -1,5 +1,7 @@
 package org.uitto.samples.etcd;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
@@ -17,6 +19,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.timeout.ReadTimeoutHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
@@ -29,12 +32,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.tools.tls.ServerTls;
 
 /**
  * Serves gRPC and JSON over HTTP on one port, as etcd does, by detecting the protocol from a connection's first bytes.
  */
 final class PortUnificationHandler implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private static final Logger LOG = LoggerFactory.getLogger(PortUnificationHandler.class);
+
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final Optional<ServerTls<SslContext>> tls;
@@ -93,7 +100,7 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
 
     private final class ProtocolDetector extends ByteToMessageDecoder {
         private final ChannelHandler grpcConnection;
-        private Object negotiationEvent = "";
+        private ProtocolNegotiationEvent negotiationEvent = InternalProtocolNegotiationEvent.getDefault();
 
         ProtocolDetector(ChannelHandler grpcConnection) {
             this.grpcConnection = grpcConnection;
@@ -110,14 +117,29 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
         @Override
         public void userEventTriggered(ChannelHandlerContext client, Object event) {
             if (event instanceof ProtocolNegotiationEvent negotiated) { // Only gRPC needs this event.
-                negotiationEvent = InternalProtocolNegotiationEvent.withAttributes(
-                        negotiated,
-                        InternalProtocolNegotiationEvent.getAttributes(negotiated).toBuilder()
-                                .set(ClientCallContext.THREAD, client.channel().eventLoop())
-                                .build());
+                negotiationEvent = negotiated;
             } else {
                 client.fireUserEventTriggered(event);
             }
+        }
+
+        /** Called when the first bytes have arrived, and so after the TLS handshake. */
+        private ProtocolNegotiationEvent withAttributesOf(ChannelHandlerContext client) {
+            Attributes.Builder attributes = InternalProtocolNegotiationEvent.getAttributes(negotiationEvent).toBuilder()
+                    .set(ClientCallContext.THREAD, client.channel().eventLoop());
+            SslHandler secured = client.pipeline().get(SslHandler.class);
+            if (secured != null) {
+                attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, secured.engine().getSession());
+            }
+            return InternalProtocolNegotiationEvent.withAttributes(negotiationEvent, attributes.build());
+        }
+
+        /** Handles a failed TLS handshake or a silent client, for which gRPC would log a stack trace. */
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored")
+        public void exceptionCaught(ChannelHandlerContext client, Throwable failure) {
+            LOG.debug("Closing the connection of {}", client.channel().remoteAddress(), failure);
+            client.close();
         }
 
         @Override
@@ -130,7 +152,7 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
             if (received.getByte(received.readerIndex()) == 'P'
                     && received.getByte(received.readerIndex() + 1) == 'R') {
                 client.pipeline().addAfter(client.name(), null, grpcConnection);
-                client.fireUserEventTriggered(negotiationEvent);
+                client.fireUserEventTriggered(withAttributesOf(client));
             } else {
                 while (client.pipeline().last() != this) { // Remove gRPC's handlers.
                     client.pipeline().removeLast();

@@ -7,23 +7,27 @@ import com.ibm.etcd.api.PutRequest;
 import com.ibm.etcd.api.RangeRequest;
 import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * etcd's request validation that does not depend on the state. Every method throws {@link EtcdError.Refusal} for an
+ * etcd's request validation that does not depend on the state. Every method throws etcd's error for an
  * invalid request.
  */
 final class RequestCheck {
-    /** The maximum number of operations, and of compares, in a transaction including nested ones. */
-    private static final int MAX_OPS = 128;
-
     private RequestCheck() {}
 
     static void check(RangeRequest range) {
         checkKey(range.getKey());
+        if (range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
+                || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("etcdserver: invalid sort option")
+                    .asRuntimeException();
+        }
     }
 
     static void check(PutRequest put) {
@@ -39,13 +43,14 @@ final class RequestCheck {
         checkKey(delete.getKey());
     }
 
-    static void check(TxnRequest txn) {
-        check(txn, MAX_OPS);
+    /** @param maxOps the maximum number of operations, and of compares, including nested ones */
+    static void check(TxnRequest txn, int maxOps) {
+        checkOps(txn, maxOps);
         new ModifiedKeys().addAll(txn.getSuccessList());
         new ModifiedKeys().addAll(txn.getFailureList());
     }
 
-    private static void check(TxnRequest txn, int maxOps) {
+    private static void checkOps(TxnRequest txn, int maxOps) {
         int ops = Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
         if (ops > maxOps) {
             throw EtcdError.TOO_MANY_OPS.refusal();
@@ -62,7 +67,7 @@ final class RequestCheck {
             case REQUEST_RANGE -> check(op.getRequestRange());
             case REQUEST_PUT -> check(op.getRequestPut());
             case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
-            case REQUEST_TXN -> check(op.getRequestTxn(), maxOps);
+            case REQUEST_TXN -> checkOps(op.getRequestTxn(), maxOps);
             case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.refusal();
         }
     }

@@ -5,7 +5,6 @@ import com.ibm.etcd.api.PutResponse;
 import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
 import com.ibm.etcd.api.TxnResponse;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +46,6 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** The maximum lease TTL, as in etcd. */
     static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
-    /** The resolution of lease expiry. */
-    static final Duration TICK = Duration.ofMillis(500);
-
     /** The maximum number of leases that expire in one tick; the rest expire in the next. */
     private static final int MAX_EXPIRED_PER_TICK = 1000;
 
@@ -83,8 +79,8 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     record Locate(ActorRef<Answer> replyTo) implements Command {}
 
     /**
-     * Advances the replicated time by {@link #TICK}. A timer sends it while there are leases. No other clock is used,
-     * so time stops while there is no leader, and a clock jump cannot expire a lease.
+     * Advances the replicated time by what the leader's {@link LeaseClock} has measured. A timer sends it while there are
+     * leases. Time therefore stops while there is no leader, and a jump of the wall clock cannot expire a lease.
      */
     record Tick() implements Command {}
 
@@ -97,6 +93,9 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
 
     /** Revisions before {@code revision} were discarded. */
     record Compacted(long revision) implements Event {}
+
+    /** The store's {@link DiscardedDeletions} start again, and are replicated from now on. Needs protocol version 3. */
+    record DeletionSummaryStarted() implements Event {}
 
     /** A lease was created. */
     record Granted(long lease, long ttlSeconds) implements Event {}
@@ -136,20 +135,30 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
 
     private final Limits limits;
     private final Consumer<Store> listener;
+    private final ReplicaEnvironment environment;
+    private final LeaseClock clock;
 
     /** The lowest revision that may be served. Used by the command handler and the timers only. */
     private long floor;
 
     /** @param listener called with the local replica's committed state after each change */
     RevisionedStore(Limits limits, Consumer<Store> listener) {
+        this(limits, listener, ReplicaEnvironment.NONE);
+    }
+
+    RevisionedStore(Limits limits, Consumer<Store> listener, ReplicaEnvironment environment) {
+        this.environment = environment;
+        this.clock = new LeaseClock(environment.monotonicMillis());
         this.limits = limits;
         this.listener = listener;
         this.floor = limits.minRevision();
+        environment.onFloor().accept(floor);
     }
 
     @Override
     public void onLineage(Lineage lineage) {
         floor = PostRestoreRevisionCalculator.of(limits.minRevision(), lineage);
+        environment.onFloor().accept(floor);
     }
 
     @Override
@@ -161,6 +170,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     protected SignalHandler<Store> signalHandler() {
         return newSignalHandlerBuilder()
                 .onSignal(ReplicaSignal.Applied.class, (state, applied) -> listener.accept(state))
+                .onSignal(ReplicaSignal.LeadershipGained.class, (state, gained) -> clock.restart())
                 .build();
     }
 
@@ -169,7 +179,9 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         if (state.revision() < floor) {
             return Timers.<Command>none().at("bump", Instant.EPOCH, new Tick());
         }
-        return state.leases().isEmpty() ? Timers.none() : Timers.<Command>none().every("time", TICK, new Tick());
+        return state.leases().isEmpty()
+                ? Timers.none()
+                : Timers.<Command>none().every("time", LeaseClock.TICK, new Tick());
     }
 
     @Override
@@ -234,6 +246,10 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         events.add(new Written(List.copyOf(changes)));
         long compaction = limits.compactionOf(state);
         if (compaction > 0) {
+            if (!state.discardedDeletions().isReplicated()
+                    && environment.isUpgraded().getAsBoolean()) {
+                events.add(new DeletionSummaryStarted());
+            }
             events.add(new Compacted(compaction));
         }
         return Effect().persist(events).thenReply(replyTo, after -> reply);
@@ -256,7 +272,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         }
         long ttl = Math.max(MIN_TTL_SECONDS, grant.ttlSeconds());
         return Effect()
-                .persist(new Granted(grant.lease(), ttl))
+                .persist(atCurrentTime(new Granted(grant.lease(), ttl)))
                 .thenReply(grant.replyTo(), after -> new Lives(after.revision(), ttl));
     }
 
@@ -266,7 +282,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
             return Effect().reply(keepAlive.replyTo(), new Lives(state.revision(), 0));
         }
         return Effect()
-                .persist(new KeptAlive(lease.id()))
+                .persist(atCurrentTime(new KeptAlive(lease.id())))
                 .thenReply(keepAlive.replyTo(), after -> new Lives(after.revision(), lease.ttlSeconds()));
     }
 
@@ -276,10 +292,16 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 : done(new Revoked(revoke.lease()), revoke.replyTo());
     }
 
-    private static List<Event> advanceTime(Store state) {
-        long now = state.timeMillis() + TICK.toMillis();
+    private List<Event> atCurrentTime(Event startOfTtl) {
+        long millis = clock.catchUp();
+        return millis == 0 ? List.of(startOfTtl) : List.of(new TimePassed(millis), startOfTtl);
+    }
+
+    private List<Event> advanceTime(Store state) {
+        long millis = clock.tick();
+        long now = state.timeMillis() + millis;
         List<Event> events = new ArrayList<>();
-        events.add(new TimePassed(TICK.toMillis()));
+        events.add(new TimePassed(millis));
         state.leases().stream()
                 .filter(lease -> lease.endsAtMillis() <= now)
                 .limit(MAX_EXPIRED_PER_TICK)
@@ -300,6 +322,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         return newEventHandlerBuilder()
                 .forAnyState()
                 .onEvent(Written.class, (state, written) -> TxnExecution.replay(state, written.changes()))
+                .onEvent(DeletionSummaryStarted.class, (state, started) -> state.withReplicatedDeletions())
                 .onEvent(Compacted.class, (state, compacted) -> state.compacted(compacted.revision()))
                 .onEvent(
                         Granted.class,

@@ -5,6 +5,7 @@ import com.ibm.etcd.api.KeyValue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.uitto.kryo.KryoSerializable;
@@ -113,6 +114,21 @@ final class Store implements KryoSerializable {
         return new Store(position + 1, timeMillis + millis, compactedRevision, history, leases);
     }
 
+    DiscardedDeletions discardedDeletions() {
+        return history.discarded();
+    }
+
+    /** Starts the summary of deletions again, because until now each replica had its own. */
+    Store withReplicatedDeletions() {
+        History restarted = history.with(DiscardedDeletions.startingAt(oldest().number(), true));
+        return new Store(position + 1, timeMillis, compactedRevision, restarted, leases);
+    }
+
+    /** Returns the summary of deletions if it is part of the replicated state. */
+    Optional<DiscardedDeletions> replicatedDeletions() {
+        return Optional.of(history.discarded()).filter(DiscardedDeletions::isReplicated);
+    }
+
     Store compacted(long revision) {
         return new Store(position + 1, timeMillis, revision, history.since(revision), leases);
     }
@@ -147,6 +163,7 @@ final class Store implements KryoSerializable {
                 && timeMillis == store.timeMillis
                 && compactedRevision == store.compactedRevision
                 && leases.equals(store.leases)
+                && replicatedDeletions().equals(store.replicatedDeletions())
                 && revision() == store.revision()
                 && oldest().keys().equals(store.oldest().keys())
                 && changes().equals(store.changes());

@@ -29,6 +29,9 @@ import org.uitto.kryo.KryoRegistrations;
  * {@code etcd-kryo.conf}.
  */
 public final class StoreRegistrar implements KryoRegistrar {
+    /** Announces a store's {@link DiscardedDeletions}. Takes the place of its time, which is never negative. */
+    private static final long WITH_DELETIONS = -1;
+
     private static final int STORE = 1100;
     private static final int TXN_REQUEST = 1101;
     private static final int TXN_RESPONSE = 1102;
@@ -104,6 +107,10 @@ public final class StoreRegistrar implements KryoRegistrar {
         @Override
         public void write(Kryo kryo, Output output, Store store) {
             output.writeVarLong(store.position(), true);
+            store.replicatedDeletions().ifPresent(deletions -> {
+                output.writeVarLong(WITH_DELETIONS, true);
+                write(output, deletions);
+            });
             output.writeVarLong(store.timeMillis(), true);
             output.writeVarLong(store.compactedRevision(), true);
             Revision oldest = store.oldest();
@@ -120,6 +127,27 @@ public final class StoreRegistrar implements KryoRegistrar {
                 output.writeVarLong(lease.ttlSeconds(), true);
                 output.writeVarLong(lease.endsAtMillis(), true);
             }
+        }
+
+        private void write(Output output, DiscardedDeletions deletions) {
+            output.writeVarLong(deletions.firstRevision(), true);
+            limits.writeCount(output, deletions.prefixes().size());
+            for (DiscardedDeletions.Prefix prefix : deletions.prefixes()) {
+                keyValues.write(
+                        output,
+                        KeyValue.newBuilder()
+                                .setKey(prefix.bytes())
+                                .setModRevision(prefix.revision())
+                                .build());
+            }
+        }
+
+        private DiscardedDeletions readDeletions(Input input) {
+            long firstRevision = input.readVarLong(true);
+            List<DiscardedDeletions.Prefix> prefixes = readAll(input).stream()
+                    .map(each -> new DiscardedDeletions.Prefix(each.getKey(), each.getModRevision()))
+                    .toList();
+            return new DiscardedDeletions(firstRevision, prefixes, true);
         }
 
         private void write(Output output, Collection<KeyValue> all) {
@@ -140,6 +168,10 @@ public final class StoreRegistrar implements KryoRegistrar {
         public Store read(Kryo kryo, Input input, Class<? extends Store> type) {
             long position = input.readVarLong(true);
             long timeMillis = input.readVarLong(true);
+            DiscardedDeletions deletions = timeMillis == WITH_DELETIONS ? readDeletions(input) : null;
+            if (deletions != null) {
+                timeMillis = input.readVarLong(true);
+            }
             long compactedRevision = input.readVarLong(true);
             long number = input.readVarLong(true);
             TreeMap<ByteString, KeyValue> keys = new TreeMap<>(KeySpan.ORDER);
@@ -150,7 +182,9 @@ public final class StoreRegistrar implements KryoRegistrar {
             }
             Revision revision =
                     new Revision(number, TreePMap.fromSortedMap(keys), List.copyOf(readAll(input)), storedBytes, 0);
-            History history = History.of(revision);
+            History history = deletions == null
+                    ? History.of(revision)
+                    : History.of(revision).with(deletions);
             int later = limits.readCount(input, 1);
             for (int i = 0; i < later; i++) {
                 revision = revision.after(readAll(input));

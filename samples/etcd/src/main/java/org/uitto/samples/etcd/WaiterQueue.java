@@ -155,7 +155,7 @@ final class WaiterQueue {
     }
 
     CompletionStage<TxnResponse> execute(TxnRequest request) {
-        RequestCheck.check(request); // The keys come from a client.
+        RequestCheck.check(request, Integer.MAX_VALUE); // The keys come from a client.
         return node.execute(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
                 .thenApply(executed -> {
                     node.recordReturned(executed.response().getHeader().getRevision());

@@ -11,15 +11,20 @@ import java.time.Duration;
 final class WatchService extends WatchGrpc.WatchImplBase {
     private final EtcdNode node;
     private final Duration progressInterval;
+    private final int fragmentBytes;
 
-    /** @param progressInterval the interval of progress notifications for watches that request them */
-    WatchService(EtcdNode node, Duration progressInterval) {
+    /**
+     * @param progressInterval the interval of progress notifications for watches that request them
+     * @param fragmentBytes the size at which responses are split for watches that request fragments
+     */
+    WatchService(EtcdNode node, Duration progressInterval, int fragmentBytes) {
+        this.fragmentBytes = fragmentBytes;
         this.node = node;
         this.progressInterval = progressInterval;
     }
 
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> call) {
-        return new WatchStream(node, progressInterval, (ServerCallStreamObserver<WatchResponse>) call);
+        return new WatchStream(node, progressInterval, fragmentBytes, (ServerCallStreamObserver<WatchResponse>) call);
     }
 }

@@ -30,6 +30,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     private static final long NO_WATCH = -1;
 
     private final EtcdNode node;
+    private final int fragmentBytes;
     private final ServerCallStreamObserver<WatchResponse> call;
     private final SynchronizationContext serial = new SynchronizationContext((thread, failure) -> fail(failure));
     private final AtomicBoolean isSendScheduled = new AtomicBoolean();
@@ -40,17 +41,22 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final Queue<WatchRequest> pending = new ArrayDeque<>();
     private long nextId;
+    private int countedWatchers;
     private boolean isProgressRequested;
     private boolean isHalfClosed;
     private int checksWithoutLeader;
     private volatile boolean isClosed; // Written only in the synchronization context.
 
-    WatchStream(EtcdNode node, Duration progressInterval, ServerCallStreamObserver<WatchResponse> call) {
+    WatchStream(
+            EtcdNode node, Duration progressInterval, int fragmentBytes, ServerCallStreamObserver<WatchResponse> call) {
         this.node = node;
+        this.fragmentBytes = fragmentBytes;
         this.call = call;
+        node.counters().addWatchStreams(1);
         call.setOnReadyHandler(this::scheduleSend);
         call.setOnCancelHandler(() -> serial.execute(this::close));
-        this.stopListening = node.local().listen(this::scheduleSend);
+        // On the publisher's thread: a task for each stream and commit would cost more than the scan of the changes.
+        this.stopListening = node.local().listen(() -> serial.execute(this::sendChanges));
         every(progressInterval, this::sendProgress);
         if (ClientCallContext.current().needsLeader()) {
             every(Duration.ofSeconds(1), this::checkLeader);
@@ -125,6 +131,12 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         } else {
             watchers.put(id, watcher);
             send(response);
+            Store latest = node.local().latest();
+            if (request.getStartRevision() > 0
+                    && watcher.isCompacted(latest)
+                    && !node.limits().isHistoryFull(latest)) {
+                cancelAsCompacted(watcher, latest); // A client has compacted, so etcd would cancel it too.
+            }
         }
         scheduleSend();
     }
@@ -139,7 +151,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** Schedules sending, because the state has changed or the client is ready again. */
+    /** Schedules sending, because a request was handled or the client is ready again. */
     private void scheduleSend() {
         if (!isSendScheduled.getAndSet(true)) {
             node.executor().execute(() -> {
@@ -156,10 +168,11 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
         if (isProgressRequested
                 && pending.isEmpty()
-                && watchers.values().stream().allMatch(each -> each.isUpToDate(state))) {
+                && watchers.values().stream().allMatch(each -> each.isAt(state))) {
             isProgressRequested = false;
             send(response(NO_WATCH, state.revision()));
         }
+        countWatchers();
         if (isHalfClosed && pending.isEmpty() && watchers.isEmpty() && !isClosed) {
             close();
             call.onCompleted();
@@ -168,24 +181,37 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
     private void sendChanges(Watcher watcher, Store state) {
         while (!isClosed && call.isReady() && !watcher.isUpToDate(state)) {
-            if (watcher.isCompacted(state)) {
-                watchers.remove(watcher.id());
-                send(response(watcher.id(), 0) // As little as etcd says.
-                        .setCanceled(true)
-                        .setCompactRevision(state.compactedRevision()));
+            if (watcher.isCompacted(state) && !watcher.skipCompacted(state, node.floor())) {
+                cancelAsCompacted(watcher, state);
                 return;
             }
             Watcher.Batch batch = watcher.next(state);
             if (!batch.events().isEmpty()) {
-                send(response(watcher.id(), batch.revision()).addAllEvents(batch.events()));
+                WatchResponse events = response(watcher.id(), batch.revision())
+                        .addAllEvents(batch.events())
+                        .build();
+                WatchFragments.split(events, watcher.wantsFragments() ? fragmentBytes : Integer.MAX_VALUE)
+                        .forEach(call::onNext);
             }
         }
+    }
+
+    private void cancelAsCompacted(Watcher watcher, Store state) {
+        watchers.remove(watcher.id());
+        send(response(watcher.id(), 0) // As little as etcd says.
+                .setCanceled(true)
+                .setCompactRevision(state.compactedRevision()));
+    }
+
+    private void countWatchers() {
+        node.counters().addWatchers(watchers.size() - countedWatchers);
+        countedWatchers = watchers.size();
     }
 
     private void sendProgress() {
         Store state = node.local().latest();
         for (Watcher watcher : watchers.values()) {
-            if (watcher.wantsProgress() && watcher.isUpToDate(state) && call.isReady()) {
+            if (watcher.wantsProgress() && watcher.isAt(state) && call.isReady()) {
                 send(response(watcher.id(), state.revision()));
             }
         }
@@ -232,8 +258,12 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     }
 
     private void close() {
+        if (!isClosed) {
+            node.counters().addWatchStreams(-1);
+        }
         isClosed = true;
         watchers.clear();
+        countWatchers();
         stopListening.run();
         timers.forEach(Cancellable::cancel);
     }

@@ -7,6 +7,7 @@ import com.ibm.etcd.api.WatchCreateRequest;
 import com.ibm.etcd.api.WatchCreateRequest.FilterType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One watch and its position. It reads changes directly from the state, so it is independent of other watches and
@@ -46,6 +47,18 @@ final class Watcher {
         return request.getProgressNotify();
     }
 
+    boolean wantsFragments() {
+        return WatchFragments.areRequested(request);
+    }
+
+    /**
+     * Returns whether it has scanned exactly the revisions of {@code state}. Only then may its client be notified of that
+     * revision, because the client resumes after it.
+     */
+    boolean isAt(Store state) {
+        return nextRevision == state.revision() + 1;
+    }
+
     /** Returns whether all revisions of {@code state} have been scanned. */
     boolean isUpToDate(Store state) {
         return nextRevision > state.revision();
@@ -54,6 +67,28 @@ final class Watcher {
     /** Returns whether the next revision to report has been compacted. */
     boolean isCompacted(Store state) {
         return nextRevision < state.compactedRevision();
+    }
+
+    /**
+     * Skips the compacted revisions if it is certain that none of them changed a watched key.
+     *
+     * @param floor the first revision after the latest restore or recovery
+     * @return whether it has skipped them
+     */
+    boolean skipCompacted(Store state, long floor) {
+        Revision oldest = state.oldest();
+        Map<ByteString, KeyValue> keys = span.of(oldest.keys());
+        if (nextRevision < floor || keys.values().stream().anyMatch(key -> key.getModRevision() >= nextRevision)) {
+            return false;
+        }
+        boolean isOneOldKey = span.isOneKey() && !keys.isEmpty(); // It cannot have been deleted since.
+        if (!isOneOldKey
+                && (state.discardedDeletions().mayInclude(span, nextRevision)
+                        || oldest.changes().stream().anyMatch(change -> span.contains(change.getKey())))) {
+            return false;
+        }
+        nextRevision = state.compactedRevision();
+        return true;
     }
 
     /** Returns the next events; empty if the rest of {@code state} has no matching changes. */

@@ -31,6 +31,12 @@ class HealthServiceTest {
                     .build();
 
             assertEquals(1, ask(channel, "")); // SERVING
+            assertEquals(
+                    1,
+                    ClientCalls.blockingServerStreamingCall(
+                                    channel, HealthService.WATCH, CallOptions.DEFAULT, StringValue.of(""))
+                            .next()
+                            .getValue());
             StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, () -> ask(channel, "other"));
             assertEquals(Status.Code.NOT_FOUND, refused.getStatus().getCode());
 

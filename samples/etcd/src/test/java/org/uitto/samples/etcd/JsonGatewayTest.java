@@ -1,6 +1,7 @@
 package org.uitto.samples.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -57,7 +58,7 @@ class JsonGatewayTest {
             String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
             assertTrue(
                     response.matches(
-                            "(?s)HTTP/1.1 200 .*etcdserver.*HTTP/1.1 200 .*\\{\"health\":\"true\"}.*HTTP/1.1 200 .*header"
+                            "(?s)HTTP/1.1 200 .*etcdserver.*HTTP/1.1 200 .*\\{\"health\":\"true\",\"reason\":\"\"}.*HTTP/1.1 200 .*header"
                                     + ".*HTTP/1.1 405 .*"),
                     response);
         }
@@ -75,7 +76,9 @@ class JsonGatewayTest {
     @Test
     void answersKubernetesProbes() throws IOException {
         String response = get("/health?exclude=NOSPACE");
-        assertTrue(response.startsWith("HTTP/1.1 200 ") && response.endsWith("{\"health\":\"true\"}"), response);
+        assertTrue(
+                response.startsWith("HTTP/1.1 200 ") && response.endsWith("{\"health\":\"true\",\"reason\":\"\"}"),
+                response);
     }
 
     @Test
@@ -83,6 +86,44 @@ class JsonGatewayTest {
         String response = get("/metrics");
         assertTrue(response.contains("\netcd_server_has_leader 1\n"), response);
         assertTrue(response.contains("\netcd_mvcc_db_total_size_in_bytes "), response);
+    }
+
+    private String exchange(String request) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), etcd.endpoint().getPort())) {
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void sendsNoChunksInHttp10() throws IOException {
+        String head = "POST /v3/%s HTTP/1.0\r\nConnection: keep-alive\r\nContent-Length: 14\r\n\r\n";
+
+        String unary = exchange(head.formatted("kv/range") + "{\"key\":\"YQ==\"}");
+        String stream = exchange(head.formatted("lease/keepalive") + "{\"ID\":\"12345\"}");
+
+        assertFalse((unary + stream).contains("chunked"), unary + stream);
+        assertTrue(unary.matches("(?s)HTTP/1.0 200 .*\r\n\r\n\\{\"header.*}"), unary);
+        assertTrue(stream.matches("(?s)HTTP/1.0 200 .*\r\n\r\n\\{\"result.*}\n"), stream);
+    }
+
+    @Test
+    void refusesOversizedRequestsWithEtcdsErrors() throws IOException {
+        String put = "{\"key\":\"YQ==\",\"value\":\"%s\"}";
+
+        String large = answer("/v3/kv/put", put.formatted("AAAA".repeat(600_000)));
+        assertTrue(large.matches("(?s)HTTP/1.1 400 .*etcdserver: request is too large.*"), large);
+        for (int quads : new int[] {720_000, 3_000_000}) {
+            String larger = answer("/v3/kv/put", put.formatted("AAAA".repeat(quads)));
+            assertTrue(larger.matches("(?s)HTTP/1.1 429 .*received message larger than max .* vs. 2097152.*"), larger);
+        }
+    }
+
+    @Test
+    void refusesMalformedRequests() throws IOException {
+        assertTrue(exchange("GET /health?%zz HTTP/1.1\r\n\r\n").startsWith("HTTP/1.1 400 "));
+        assertTrue(exchange("nonsense\r\n\r\n").startsWith("HTTP/1.1 400 "));
     }
 
     @Test

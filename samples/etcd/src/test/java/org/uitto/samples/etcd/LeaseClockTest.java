@@ -1,0 +1,54 @@
+package org.uitto.samples.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.replicated.Rehearsal;
+import org.uitto.samples.etcd.RevisionedStore.Command;
+import org.uitto.samples.etcd.RevisionedStore.Event;
+
+/** The lifetime of leases on a leader whose timer fires late. */
+class LeaseClockTest {
+    private long nowMillis;
+    private final Rehearsal<Command, Event, Store> store = Rehearsal.of(new RevisionedStore(
+            new Limits(100, 1 << 20, 1 << 20),
+            ignored -> {},
+            new ReplicaEnvironment(() -> nowMillis, () -> false, floor -> {})));
+    private Store state = store.emptyState();
+
+    private void after(long millis, Command command) {
+        nowMillis += millis;
+        state = store.handle(state, command).state();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {500, 540, 900, 1_900})
+    void expiresALeaseOnTimeHoweverLateTheTicksAre(int tickMillis) {
+        after(0, new RevisionedStore.Grant(1, 60, Rehearsal.asker()));
+        after(tickMillis - 1, new RevisionedStore.Grant(2, 120, Rehearsal.asker())); // Just before a tick.
+        long grantedMillis = nowMillis;
+        after(1, new RevisionedStore.Tick());
+
+        while (state.lease(2) != null) {
+            after(tickMillis - 1, new RevisionedStore.KeepAlive(1, Rehearsal.asker()));
+            after(1, new RevisionedStore.Tick());
+        }
+
+        long lateMillis = nowMillis - grantedMillis - 120_000;
+        assertTrue(lateMillis >= 0 && lateMillis <= 500 + tickMillis, () -> lateMillis + " ms late");
+    }
+
+    @Test
+    void doesNotCountAPauseOfTheLeader() {
+        after(0, new RevisionedStore.Grant(1, 5, Rehearsal.asker()));
+
+        after(60_000, new RevisionedStore.Tick());
+
+        assertNotNull(state.lease(1));
+        assertEquals(500, state.timeMillis());
+    }
+}

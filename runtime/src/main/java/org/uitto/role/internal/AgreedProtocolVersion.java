@@ -40,6 +40,11 @@ public final class AgreedProtocolVersion implements RoleObserver {
         return members.voters().isEmpty() ? members : members.speaking(bootstrapVersion);
     }
 
+    /** Returns the agreed version. */
+    public int get() {
+        return agreed;
+    }
+
     /** Returns whether the group has agreed on {@code version} or a later one. */
     public boolean isAtLeast(int version) {
         return agreed >= version;

@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.role.internal.AgreedProtocolVersion;
 
 /** A replicated behavior that hosts other behaviors, such as entities. Their code also determines its state. */
@@ -64,6 +65,9 @@ public interface NestedBehaviorHost {
 
     /** Returns the version tracker for a group of {@code behavior}. A new group starts with the lowest version that the behavior can use. */
     static AgreedProtocolVersion versionFor(Object behavior) {
+        if (behavior instanceof ProtocolVersionAware aware) {
+            return new AgreedProtocolVersion(aware.initialProtocolVersion());
+        }
         boolean needsThird = behavior instanceof NestedBehaviorHost host && host.needsThirdVersion();
         return new AgreedProtocolVersion(needsThird ? ProtocolVersion.THIRD : ProtocolVersion.FIRST);
     }

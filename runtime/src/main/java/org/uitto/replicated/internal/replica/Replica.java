@@ -21,6 +21,7 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.LineageAware;
+import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.behavior.CodeChecksum;
@@ -130,6 +131,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::logOmission);
         if (behavior instanceof NestedBehaviorHost host) {
             connect(host);
+        }
+        if (own instanceof ProtocolVersionAware aware) {
+            aware.useProtocolVersion(setup.version()::get);
         }
         this.timers = new RunningTimers<>(
                 state -> Inside.timers(behavior, state), scheduler, setup.clock(), context.getLog());

@@ -75,6 +75,8 @@ public final class EmbeddedRedis implements AutoCloseable {
             throw new SettingsRefused("uitto-redis.addresses has no client address for node " + node
                     + ". Add one such as " + node + " = \"127.0.0.1:6379\".");
         }
+        RedisSettings.exposureWarning(settings, address.host())
+                .ifPresent(warning -> system.log().warn("{}", warning));
         RedisNode.start(system, own, new InetSocketAddress(address.host(), address.port()));
     }
 

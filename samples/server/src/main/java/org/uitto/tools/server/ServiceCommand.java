@@ -70,6 +70,12 @@ public abstract class ServiceCommand implements Callable<Integer> {
                     "Serve /metrics, /ready, /live and the cluster page at this address. Default: the node's address in uitto-web.addresses; none for a single node.")
     private @Nullable String webAddress;
 
+    @Option(
+            names = "--upgrade",
+            description =
+                    "Enable the newest protocol version for the data of a single node. Earlier releases can then no longer open it. For a cluster, use the upgrade command.")
+    private boolean isUpgrading;
+
     @ArgGroup
     private DataOrConfig source = new DataOrConfig();
 
@@ -112,6 +118,10 @@ public abstract class ServiceCommand implements Callable<Integer> {
     public final Integer call() throws InterruptedException {
         if (port != null && (port < 0 || port > 65_535)) {
             throw new ParameterException(spec.commandLine(), "--port: " + port + " is not from 0 to 65535.");
+        } else if (isUpgrading && isConfigured()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--upgrade is for a single node. For a cluster, run the upgrade command once all nodes are updated.");
         }
         Config settings = settings();
         Contact address =
@@ -119,6 +129,9 @@ public abstract class ServiceCommand implements Callable<Integer> {
         String atHost = host == null ? address.host() : host;
         new ServiceSettings(settings, "uitto-" + name).exposureWarning(atHost).ifPresent(this::warn);
         try (ServingNode node = start(settings, atHost, port == null ? address.port() : port)) {
+            if (isUpgrading) {
+                node.upgrade();
+            }
             PrintWriter out = spec.commandLine().getOut();
             // A configured node prints its journal folder, which restore tells the operator to expect.
             Path journal =

@@ -3,13 +3,11 @@ package org.uitto.tools.server;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
-import java.io.File;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import javax.net.ssl.SSLException;
 import org.uitto.access.internal.ListeningHost;
 import org.uitto.node.Contact;
 import org.uitto.tools.commandline.SettingsRefused;
@@ -33,9 +31,6 @@ public record ServiceSettings(Config settings, String root) {
             throw e;
         } catch (ConfigException e) {
             throw new SettingsRefused(String.valueOf(e.getMessage()));
-        } catch (IllegalArgumentException | SSLException e) {
-            throw new SettingsRefused(root + ".tls.cert-file, its key-file or " + root + ".tls.trusted-ca-file: "
-                    + e.getMessage() + ". They must exist, and be in PEM format.");
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -115,25 +110,5 @@ public record ServiceSettings(Config settings, String root) {
                 + " without authentication, so anyone who reaches the port can read and change all data. Require client"
                 + " certificates with --cert-file, --key-file and --trusted-ca-file (" + path("tls") + ")"
                 + (canHavePassword ? ", or set " + path("password") + "." : "."));
-    }
-
-    /**
-     * The PEM files for client connections.
-     *
-     * @param trustedCa the CA that must have signed a client's certificate; empty if clients need none
-     */
-    public record TlsFiles(File certificate, File key, Optional<File> trustedCa) {}
-
-    /** Returns the TLS files, or empty if clients connect without TLS. */
-    public Optional<TlsFiles> tls() {
-        Config files = settings.getConfig(path("tls"));
-        String trustedCa = files.getString("trusted-ca-file");
-        if ((files.getString("cert-file") + files.getString("key-file") + trustedCa).isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(new TlsFiles(
-                new File(files.getString("cert-file")),
-                new File(files.getString("key-file")),
-                trustedCa.isEmpty() ? Optional.empty() : Optional.of(new File(trustedCa))));
     }
 }

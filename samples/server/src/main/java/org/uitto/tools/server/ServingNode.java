@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -16,6 +17,10 @@ import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.Raft;
+import org.uitto.log.MembershipChange;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.metrics.MonitoringRoutes;
@@ -26,6 +31,8 @@ import org.uitto.tools.web.WebSettings;
  * if the replica halts.
  */
 public final class ServingNode implements AutoCloseable {
+    private static final Duration UPGRADE_TIMEOUT = Duration.ofSeconds(30);
+
     private final ActorSystem<Void> system;
     private final URI uri;
     private final ReplicaHaltDetector replica;
@@ -152,6 +159,32 @@ public final class ServingNode implements AutoCloseable {
                 "Can't listen at " + address.getHostString() + ":" + address.getPort() + ": " + cause.getMessage()
                         + ". Is " + name
                         + " already running there, perhaps this same node? Stop it, or choose another address with --port and --host.");
+    }
+
+    /**
+     * Makes the groups of this node agree on the newest protocol version that it supports.
+     *
+     * @throws SettingsRefused if a group does not agree
+     */
+    public void upgrade() {
+        Raft raft = Raft.get(system);
+        for (ReplicaStatus status : raft.operations()
+                .statuses(UPGRADE_TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .groups()) {
+            String group = status.group().group().value();
+            MembershipOutcome outcome = raft.operations()
+                    .changeMembers(
+                            group,
+                            MembershipChange.NONE.agreeingOn(status.group().version()),
+                            UPGRADE_TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+            if (outcome.result() != MembershipOutcome.Result.DONE) {
+                throw new SettingsRefused("Group " + group + " was not upgraded: " + outcome.reason());
+            }
+        }
     }
 
     /** Returns the URI for clients. */

@@ -1,5 +1,6 @@
 package org.uitto.samples.redis.commands;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -7,6 +8,8 @@ import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.Database;
+import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.PubSubBacklog;
 import org.uitto.samples.redis.types.ReplicatedConfig;
@@ -15,13 +18,32 @@ import org.uitto.samples.redis.types.Value;
 /** One command invocation: its arguments and its view of the keyspace. A command must not depend on anything else. */
 public final class CommandInvocation {
     private final ExecutionContext context;
+    private final Command command;
     private final boolean hasWaited;
     private final List<Bytes> arguments;
 
-    CommandInvocation(ExecutionContext context, boolean hasWaited, List<Bytes> arguments) {
+    /** The accesses that may need a keyspace notification; null if notifications are disabled. */
+    private final @Nullable List<KeyspaceNotifier.Access> accesses;
+
+    /** The key that was last counted as a hit or miss. */
+    private @Nullable Bytes lastRead;
+
+    CommandInvocation(ExecutionContext context, Command command, boolean hasWaited, List<Bytes> arguments) {
         this.context = context;
+        this.command = command;
         this.hasWaited = hasWaited;
         this.arguments = arguments;
+        this.accesses = setting(ReplicatedConfig.NOTIFY_KEYSPACE_EVENTS) == 0 ? null : new ArrayList<>();
+    }
+
+    /** Returns the context, for a command that runs other commands. */
+    public ExecutionContext context() {
+        return context;
+    }
+
+    /** Returns the name of the command, in lower case. */
+    String name() {
+        return command.name();
     }
 
     /**
@@ -33,7 +55,7 @@ public final class CommandInvocation {
     }
 
     /** Returns the number of arguments, including the command name. */
-    int count() {
+    public int count() {
         return arguments.size();
     }
 
@@ -42,7 +64,7 @@ public final class CommandInvocation {
         return arguments.get(index);
     }
 
-    List<Bytes> args() {
+    public List<Bytes> args() {
         return arguments;
     }
 
@@ -76,8 +98,13 @@ public final class CommandInvocation {
         return context.state();
     }
 
+    /** Returns the selected database; it may contain expired keys. */
+    Database database() {
+        return keyspace().database(context.database());
+    }
+
     long setting(ReplicatedConfig setting) {
-        return keyspace().settings().getOrDefault(setting, setting.defaultValue());
+        return keyspace().setting(setting);
     }
 
     void set(ReplicatedConfig setting, long value) {
@@ -86,7 +113,25 @@ public final class CommandInvocation {
 
     /** Returns the entry of {@code key}, of any type; null if it is missing or expired. */
     Keyspace.@Nullable Entry entry(Bytes key) {
-        return context.entry(key);
+        Keyspace.Entry entry = database().entry(key, nowMillis());
+        if (countsLookups() && !key.equals(lastRead)) {
+            lastRead = key;
+            context.environment().onLookup(entry != null);
+            if (entry == null) {
+                record(KeyspaceNotifier.Kind.MISSED, selected(key), null, null);
+            }
+        }
+        return entry;
+    }
+
+    /** Returns whether the command reads the keys that it looks up, as {@code GET} and {@code GETDEL} do. */
+    private boolean countsLookups() {
+        return command.has(Command.Flag.READONLY) || command.name().startsWith("get");
+    }
+
+    /** Returns {@code key} in the selected database. */
+    DatabaseKey selected(Bytes key) {
+        return new DatabaseKey(context.database(), key);
     }
 
     boolean exists(Bytes key) {
@@ -133,26 +178,67 @@ public final class CommandInvocation {
 
     /** @param expiresAtMillis {@link Keyspace#NEVER} for no expiry; a time in the past removes the key */
     void put(Bytes key, Value value, long expiresAtMillis) {
+        put(selected(key), value, expiresAtMillis);
+    }
+
+    void put(DatabaseKey key, Value value, long expiresAtMillis) {
         if (expiresAtMillis <= nowMillis()) {
             remove(key);
-        } else {
-            context.put(key, value, expiresAtMillis);
+            return;
+        }
+        Keyspace.Entry before = unlessExpired(key, stored(key));
+        context.put(command, key, before, value, expiresAtMillis);
+        if (accesses != null) {
+            record(KeyspaceNotifier.Kind.WRITTEN, key, before, context.entry(key));
         }
     }
 
     /** Removes {@code key} and returns whether it existed. */
     boolean remove(Bytes key) {
-        if (keyspace().entries().get(key) == null) {
-            return false;
-        }
-        boolean existed = exists(key);
-        context.remove(key); // An expired entry is removed too.
-        return existed;
+        return remove(selected(key));
     }
 
-    void clear() {
-        if (!keyspace().entries().isEmpty()) {
-            context.clear();
+    boolean remove(DatabaseKey key) {
+        Keyspace.Entry stored = stored(key);
+        if (stored == null) {
+            return false;
+        }
+        Keyspace.Entry before = unlessExpired(key, stored);
+        context.remove(key); // An expired entry is removed too.
+        if (before != null) {
+            record(KeyspaceNotifier.Kind.REMOVED, key, before, null);
+        }
+        return before != null;
+    }
+
+    private Keyspace.@Nullable Entry stored(DatabaseKey key) {
+        return keyspace().database(key.database()).entries().get(key.key());
+    }
+
+    /** Returns an entry that is about to be replaced or removed; if it has expired, reports that and returns null. */
+    private Keyspace.@Nullable Entry unlessExpired(DatabaseKey key, Keyspace.@Nullable Entry stored) {
+        if (stored == null || stored.expiresAtMillis() > nowMillis()) {
+            return stored;
+        }
+        context.environment().onExpired();
+        record(KeyspaceNotifier.Kind.EXPIRED, key, stored, null);
+        return null;
+    }
+
+    private void record(
+            KeyspaceNotifier.Kind kind,
+            DatabaseKey key,
+            Keyspace.@Nullable Entry before,
+            Keyspace.@Nullable Entry after) {
+        if (accesses != null) {
+            accesses.add(new KeyspaceNotifier.Access(kind, key, before, after));
+        }
+    }
+
+    /** Publishes the keyspace notifications of this command, once it has succeeded. */
+    void publishNotifications() {
+        if (accesses != null && !accesses.isEmpty()) {
+            new KeyspaceNotifier(this).publish(accesses);
         }
     }
 
@@ -170,11 +256,12 @@ public final class CommandInvocation {
      * Blocks until one of {@code keys} changes, then runs {@code retry}.
      *
      * @param timeoutMillis 0 to block indefinitely
-     * @param otherwise the reply on timeout
+     * @param otherwise the reply where commands do not block
      * @param retry the command to run in place of this one
      */
     Reply waitFor(List<Bytes> keys, long timeoutMillis, Reply otherwise, List<Bytes> retry) {
         long until = nowMillis() + timeoutMillis;
-        return new Reply.Waiting(keys, timeoutMillis == 0 || until < 0 ? Keyspace.NEVER : until, otherwise, retry);
+        return new Reply.Waiting(
+                context.database(), keys, timeoutMillis == 0 || until < 0 ? Keyspace.NEVER : until, otherwise, retry);
     }
 }

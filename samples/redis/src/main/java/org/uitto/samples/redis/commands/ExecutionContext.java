@@ -4,13 +4,16 @@ import com.google.common.hash.Hashing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.PubSubBacklog;
 import org.uitto.samples.redis.types.ReplicatedConfig;
+import org.uitto.samples.redis.types.ScriptCache;
 import org.uitto.samples.redis.types.Stream;
 import org.uitto.samples.redis.types.Value;
 
@@ -18,47 +21,79 @@ import org.uitto.samples.redis.types.Value;
  * Executes a sequence of commands on a keyspace at one fixed time. The leader uses it to compute the replies, and the
  * other replicas to replay the commands that changed something. Single-use and not thread-safe.
  */
-@SuppressWarnings("ReferenceEquality")
-public // A changed value is a different instance.
-final class ExecutionContext {
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
+public final class ExecutionContext {
     /**
      * A command that changed the keyspace.
      *
      * @param number its position in the sequence, which seeds its random generator
      * @param hasWaited whether it had blocked before, see {@link CommandInvocation#hasWaited}
+     * @param database the selected database
      */
-    public record Change(int number, boolean hasWaited, List<Bytes> arguments) {}
+    public record Change(int number, boolean hasWaited, int database, List<Bytes> arguments) {}
+
+    /** The commands that write only a stream's metadata and consumer groups, which {@code WATCH} ignores. */
+    private static final Set<String> IGNORED_BY_WATCH = Set.of(
+            "xreadgroup",
+            "xack",
+            "xclaim",
+            "xautoclaim",
+            "xsetid",
+            "xgroup|create",
+            "xgroup|setid",
+            "xgroup|destroy",
+            "xgroup|createconsumer",
+            "xgroup|delconsumer");
 
     private final CommandTable commands;
     private final long nowMillis;
     private final long seed;
+    private final Environment environment;
     private final List<Change> changes = new ArrayList<>();
-    private List<Bytes> touched = new ArrayList<>();
+    private List<DatabaseKey> touched = new ArrayList<>();
     private boolean isCleared;
     private Keyspace state;
     private int number;
+    private int database;
+    private boolean isResp3;
+    private boolean hasUsedVersion3;
 
     /** @param seed the seed of all random choices */
     public ExecutionContext(CommandTable commands, Keyspace state, long nowMillis, long seed) {
+        this(commands, state, nowMillis, seed, Environment.DEFAULT);
+    }
+
+    public ExecutionContext(CommandTable commands, Keyspace state, long nowMillis, long seed, Environment environment) {
         this.commands = commands;
         this.nowMillis = nowMillis;
         this.seed = seed;
+        this.environment = environment;
         this.state = state.timeMillis() == nowMillis ? state : state.at(nowMillis);
     }
 
-    /** Runs a command. A rejected or failed command changes nothing. */
+    /**
+     * Runs a command. A rejected or failed command changes nothing.
+     *
+     * <p>A command may call this method itself. The nested commands are then recorded in its place, so it need not be deterministic,
+     * and it must change the keyspace only through them. If it throws, their changes are undone.
+     */
     public Reply run(List<Bytes> arguments) {
         return run(number, false, arguments);
     }
 
-    /** Retries a blocked command. */
-    public Reply retry(List<Bytes> arguments) {
-        return run(number, true, arguments);
+    /** Retries a command that blocked in {@code inDatabase}. */
+    public Reply retry(int inDatabase, List<Bytes> arguments) {
+        int selected = database;
+        database = inDatabase;
+        Reply reply = run(number, true, arguments);
+        database = selected;
+        return reply;
     }
 
     /** Replays a command that ran on the leader. */
     public void replay(Change change) {
         Keyspace before = state;
+        database = change.database;
         run(change.number, change.hasWaited, change.arguments);
         if (state == before) {
             throw new IllegalStateException(
@@ -70,36 +105,89 @@ final class ExecutionContext {
     private Reply run(int at, boolean hasWaited, List<Bytes> arguments) {
         number = at + 1;
         Keyspace before = state;
+        int selected = database;
         int touchedBefore = touched.size();
+        int changesBefore = changes.size();
         try {
-            Reply reply = commands.of(arguments).body().run(new CommandInvocation(this, hasWaited, arguments));
+            Command command = commands.of(arguments);
+            CommandInvocation call = new CommandInvocation(this, command, hasWaited, arguments);
+            Reply reply = command.body().run(call);
+            if (number != at + 1) { // It ran nested commands.
+                database = selected;
+                return reply;
+            } else if (!(reply instanceof Reply.Waiting)) {
+                call.publishNotifications();
+            }
             if (state != before) {
-                changes.add(new Change(at, hasWaited, arguments));
+                changes.add(new Change(at, hasWaited, selected, arguments));
             }
             return reply;
-        } catch (RedisError refusal) {
-            undo(before, touchedBefore);
-            return refusal.reply();
         } catch (RuntimeException failure) { // The failure is the same on every replica, so none needs to stop.
-            undo(before, touchedBefore);
-            return new Reply.Error("ERR internal error: " + failure);
+            state = before;
+            database = selected;
+            touched.subList(touchedBefore, touched.size()).clear();
+            changes.subList(changesBefore, changes.size()).clear();
+            return failure instanceof RedisError refusal
+                    ? refusal.reply()
+                    : new Reply.Error("ERR internal error: " + failure);
         }
     }
 
-    private void undo(Keyspace before, int touchedBefore) {
-        state = before;
-        touched.subList(touchedBefore, touched.size()).clear();
+    public CommandTable commands() {
+        return commands;
     }
 
     public Keyspace state() {
         return state;
     }
 
-    void put(Bytes key, Value value, long expiresAtMillis) {
-        boolean mayUnblock = mayUnblock(key, value);
-        state = state.with(key, value, expiresAtMillis);
-        if (mayUnblock) {
+    /** Returns the selected database. */
+    public int database() {
+        return database;
+    }
+
+    /** Selects the database of the following commands. */
+    public void select(int selected) {
+        database = selected;
+    }
+
+    /** Returns whether the client of the current command uses RESP3. Unknown in a replay. */
+    public boolean isResp3() {
+        return isResp3;
+    }
+
+    public void useResp3(boolean isUsed) {
+        isResp3 = isUsed;
+    }
+
+    /** Returns whether the memory limit is reached. Unknown in a replay. */
+    public boolean isFull() {
+        return environment.isFull(state);
+    }
+
+    /** Returns whether the group has agreed on protocol version 3. A replay gets the same result as the leader. */
+    public boolean isVersion3() {
+        hasUsedVersion3 = hasUsedVersion3 || environment.isVersion3();
+        return hasUsedVersion3;
+    }
+
+    /** Returns whether a command was told that the group has agreed on version 3, which the event must record. */
+    public boolean hasUsedVersion3() {
+        return hasUsedVersion3;
+    }
+
+    Environment environment() {
+        return environment;
+    }
+
+    /** @param before the entry that is replaced; null if there is none or it has expired */
+    void put(Command command, DatabaseKey key, Keyspace.@Nullable Entry before, Value value, long expiresAtMillis) {
+        state = state.with(key.database(), key.key(), value, expiresAtMillis);
+        if (mayUnblock(before, value)) {
             touched.add(key);
+        }
+        if (before == null || !(value instanceof Stream) || !IGNORED_BY_WATCH.contains(command.name())) {
+            environment.onWritten(key, state.changes());
         }
     }
 
@@ -107,8 +195,7 @@ final class ExecutionContext {
      * Returns whether this write may unblock a client. A stream with the same entries and groups, as after
      * {@code XACK}, cannot.
      */
-    private boolean mayUnblock(Bytes key, Value value) {
-        Keyspace.Entry entry = value instanceof Stream ? entry(key) : null;
+    private static boolean mayUnblock(Keyspace.@Nullable Entry entry, Value value) {
         return !(value instanceof Stream after
                 && entry != null
                 && entry.value() instanceof Stream before
@@ -116,8 +203,8 @@ final class ExecutionContext {
                 && before.groups().size() == after.groups().size());
     }
 
-    void remove(Bytes key) {
-        state = state.without(key);
+    void remove(DatabaseKey key) {
+        state = state.without(key.database(), key.key());
         touched.add(key);
     }
 
@@ -125,13 +212,19 @@ final class ExecutionContext {
         state = state.with(setting, value);
     }
 
-    void clear() {
-        state = state.cleared();
+    /** Replaces the script cache. */
+    public void set(ScriptCache scripts) {
+        state = state.with(scripts);
+    }
+
+    /** Continues with a keyspace in which whole databases were flushed or exchanged. */
+    void replaceDatabases(Keyspace next) {
+        state = next;
         isCleared = true;
     }
 
     void publish(PubSubBacklog.Message message) {
-        state = state.with(state.backlog().plus(message));
+        state = state.with(state.backlog().plus(message, state.setting(ReplicatedConfig.NOTIFY_KEYSPACE_EVENTS) != 0));
     }
 
     public long nowMillis() {
@@ -144,8 +237,9 @@ final class ExecutionContext {
                 Hashing.murmur3_128((int) seed).hashLong(seed + number).asLong());
     }
 
-    public Keyspace.@Nullable Entry entry(Bytes key) {
-        return state.entry(key, nowMillis);
+    /** Returns the entry of {@code key}; null if it is missing or expired. */
+    public Keyspace.@Nullable Entry entry(DatabaseKey key) {
+        return state.database(key.database()).entry(key.key(), nowMillis);
     }
 
     /** Returns the commands that have changed the keyspace so far, in order. */
@@ -153,7 +247,7 @@ final class ExecutionContext {
         return changes;
     }
 
-    /** Returns whether the keyspace was flushed since the last call. */
+    /** Returns whether a database was flushed or exchanged since the last call. */
     public boolean takeCleared() {
         boolean taken = isCleared;
         isCleared = false;
@@ -161,11 +255,11 @@ final class ExecutionContext {
     }
 
     /** Returns the keys that were modified individually since the last call, in order, possibly with duplicates. */
-    public List<Bytes> takeTouched() {
+    public List<DatabaseKey> takeTouched() {
         if (touched.isEmpty()) {
             return List.of();
         }
-        List<Bytes> taken = touched;
+        List<DatabaseKey> taken = touched;
         touched = new ArrayList<>();
         return taken;
     }

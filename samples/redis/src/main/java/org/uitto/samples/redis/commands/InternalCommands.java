@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.DatabaseKey;
+import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.ReplicatedConfig;
 
 /** Internal commands that nodes send to the store, so that they are ordered with the commands on keys. */
@@ -34,12 +36,20 @@ public final class InternalCommands {
         all.add(PUBLISH, 3, "pubsub loading stale fast", 0, 0, 0, call -> publish(call, 0));
         all.add(PUBLISH_COUNTED.toString(), 4, "pubsub", 0, 0, 0, call -> publish(call, call.integer(3)));
         all.add(SET.toString(), -4, "admin", 0, 0, 0, InternalCommands::configSet);
-        all.add(EXPIRE.get(0).toString(), 1, "write", 0, 0, 0, call -> {
-            call.keyspace().expired(call.nowMillis(), MAX_EXPIRED_PER_RUN).forEach(call::remove);
-            return Reply.OK;
-        });
+        all.add(EXPIRE.get(0).toString(), 1, "write", 0, 0, 0, InternalCommands::removeExpired);
         all.add(FIXED_REPLY.toString(), 2, "noscript", 0, 0, 0, call -> new Reply.Encoded(call.arg(1)));
         all.add(GROUPS.toString(), 2, "write", 0, 0, 0, InternalCommands::groups);
+    }
+
+    private static Reply removeExpired(CommandInvocation call) {
+        int left = MAX_EXPIRED_PER_RUN;
+        for (int database = 0; database < Keyspace.DATABASES; database++) {
+            for (Bytes key : call.keyspace().database(database).expired(call.nowMillis(), left)) {
+                call.remove(new DatabaseKey(database, key));
+                left--;
+            }
+        }
+        return Reply.OK;
     }
 
     /** Builds the command that returns the number of groups; a new store first records {@code configured}. */
@@ -104,6 +114,10 @@ public final class InternalCommands {
         }
         for (int i = 2; i < call.count(); i += 2) {
             ReplicatedConfig setting = ReplicatedConfig.named(call.arg(i));
+            if (setting == ReplicatedConfig.NOTIFY_KEYSPACE_EVENTS) {
+                setNotifications(call, KeyspaceNotifier.parse(call.arg(i + 1).toString()));
+                continue;
+            }
             long value = ReplicatedConfig.number(call.arg(i + 1).toString().toLowerCase(Locale.ROOT));
             if (setting == null || value < 0) {
                 throw new RedisError("ERR CONFIG SET failed (possibly related to argument '" + call.arg(i)
@@ -112,5 +126,14 @@ public final class InternalCommands {
             call.set(setting, value);
         }
         return Reply.OK;
+    }
+
+    private static void setNotifications(CommandInvocation call, long flags) {
+        if (flags == call.setting(ReplicatedConfig.NOTIFY_KEYSPACE_EVENTS)) {
+            return;
+        } else if (!call.context().isVersion3()) {
+            throw RedisError.needsUpgrade("Keyspace notifications");
+        }
+        call.set(ReplicatedConfig.NOTIFY_KEYSPACE_EVENTS, flags);
     }
 }

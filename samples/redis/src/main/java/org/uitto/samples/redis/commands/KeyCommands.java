@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.HashTrie;
 import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.RedisString;
@@ -40,9 +41,7 @@ final class KeyCommands {
                 0,
                 0,
                 0,
-                call -> Reply.of(call.keyspace().entries().size()));
-        all.add("flushall", -1, "write", 0, 0, 0, KeyCommands::clear);
-        all.add("flushdb", -1, "write", 0, 0, 0, KeyCommands::clear);
+                call -> Reply.of(call.database().entries().size()));
         all.addContainer("memory", "readonly", 2);
         all.addSubcommand("memory", "usage", -3, call -> {
             Keyspace.Entry entry = call.entry(call.arg(2));
@@ -62,6 +61,7 @@ final class KeyCommands {
         all.addContainer("config", "admin noscript", 0);
         all.addSubcommand("config", "set", -4, InternalCommands::configSet);
         ExpiryCommands.addTo(all);
+        DatabaseCommands.addTo(all);
     }
 
     static String typeOf(Keyspace.@Nullable Entry entry) {
@@ -98,32 +98,31 @@ final class KeyCommands {
 
     private static Reply copy(CommandInvocation call) {
         boolean isReplacing = false;
+        DatabaseKey destination = call.selected(call.arg(2));
         for (int i = 3; i < call.count(); i++) {
             if (call.is(i, "REPLACE")) {
                 isReplacing = true;
             } else if (call.is(i, "DB") && i + 1 < call.count()) {
-                if (call.integer(++i) != 0) {
-                    throw new RedisError("ERR DB index is out of range");
-                }
+                destination = new DatabaseKey(DatabaseCommands.number(call, ++i), call.arg(2));
             } else {
                 throw RedisError.syntax();
             }
         }
-        if (call.arg(1).equals(call.arg(2))) {
+        if (call.selected(call.arg(1)).equals(destination)) {
             throw new RedisError("ERR source and destination objects are the same");
         }
         Keyspace.Entry entry = call.entry(call.arg(1));
-        if (entry == null || (!isReplacing && call.exists(call.arg(2)))) {
+        if (entry == null || (!isReplacing && call.context().entry(destination) != null)) {
             return Reply.ZERO;
         }
-        call.put(call.arg(2), entry.value(), entry.expiresAtMillis());
+        call.put(destination, entry.value(), entry.expiresAtMillis());
         return Reply.ONE;
     }
 
     private static Reply keys(CommandInvocation call) {
         Glob pattern = new Glob(call.arg(1));
         List<Reply> found = new ArrayList<>();
-        for (Map.Entry<Bytes, Keyspace.Entry> each : call.keyspace().entries()) {
+        for (Map.Entry<Bytes, Keyspace.Entry> each : call.database().entries()) {
             if (each.getValue().expiresAtMillis() > call.nowMillis() && pattern.matches(each.getKey())) {
                 found.add(Reply.of(each.getKey()));
             }
@@ -135,8 +134,8 @@ final class KeyCommands {
         Scan scan = new Scan(call, 1);
         String type = scan.type().map(Bytes::toString).orElse("");
         return scan.of(
-                call.keyspace().entries().size(),
-                call.keyspace().entries()::from,
+                call.database().entries().size(),
+                call.database().entries()::from,
                 (key, entry) -> entry.expiresAtMillis() > call.nowMillis()
                                 && (type.isEmpty() || typeOf(entry).equalsIgnoreCase(type))
                         ? List.of(Reply.of(key))
@@ -144,23 +143,15 @@ final class KeyCommands {
     }
 
     private static Reply randomKey(CommandInvocation call) {
-        HashTrie<Keyspace.Entry> entries = call.keyspace().entries();
+        HashTrie<Keyspace.Entry> entries = call.database().entries();
         Random random = call.random();
         for (int tries = 0; tries < 100 && !entries.isEmpty(); tries++) {
             Bytes key = entries.from(random.nextInt(entries.size())).next().getKey();
-            if (call.exists(key)) {
+            if (call.context().entry(call.selected(key)) != null) {
                 return Reply.of(key);
             }
         }
         return Reply.NULL; // Nearly all keys have expired and are about to be removed.
-    }
-
-    private static Reply clear(CommandInvocation call) {
-        if (call.count() > 2 || (call.count() == 2 && !call.is(1, "SYNC") && !call.is(1, "ASYNC"))) {
-            throw RedisError.syntax();
-        }
-        call.clear();
-        return Reply.OK;
     }
 
     /** Returns whether Redis would use a shared object for the value: an integer of up to four digits. */

@@ -107,6 +107,6 @@ final class ListPopCommands {
     private static Reply moveOrWait(CommandInvocation call, boolean isFromEnd, boolean isToEnd) {
         long timeout = Timeout.seconds(call.arg(call.count() - 1));
         Reply reply = move(call, isFromEnd, isToEnd);
-        return reply == Reply.NULL ? call.waitFor(List.of(call.arg(1)), timeout, Reply.NULL_ARRAY) : reply;
+        return reply == Reply.NULL ? call.waitFor(List.of(call.arg(1)), timeout, reply) : reply;
     }
 }

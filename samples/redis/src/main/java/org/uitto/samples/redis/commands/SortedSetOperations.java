@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Numbers;
@@ -157,8 +158,9 @@ final class SortedSetOperations {
                 : inputs.stream()
                         .min(Comparator.comparingInt(OrderStatisticTree::size))
                         .orElseThrow();
+        List<Integer> order = aggregationOrder();
         for (Map.Entry<Bytes, Double> each : fewest) {
-            Double score = operation == SetOperation.DIFF ? scoreOfOnly(each) : scoreOfCommon(each.getKey());
+            Double score = operation == SetOperation.DIFF ? scoreOfOnly(each) : scoreOfCommon(each.getKey(), order);
             if (score != null) {
                 joined.put(each.getKey(), score);
             }
@@ -171,15 +173,32 @@ final class SortedSetOperations {
         return isElsewhere ? null : member.getValue();
     }
 
-    private @Nullable Double scoreOfCommon(Bytes member) {
+    /** Returns the indexes of the inputs, the smallest input first as in Redis. Release 0.2 kept the order of the arguments. */
+    private List<Integer> aggregationOrder() {
+        boolean isBySize = operation == SetOperation.INTER && call.context().isVersion3();
+        return IntStream.range(0, inputs.size())
+                .boxed()
+                .sorted(Comparator.comparingInt(
+                        input -> isBySize ? inputs.get(input).size() : 0))
+                .toList();
+    }
+
+    private @Nullable Double scoreOfCommon(Bytes member, List<Integer> order) {
         Double sum = null;
-        for (int i = 0; i < inputs.size(); i++) {
+        for (int i : order) {
             Double score = inputs.get(i).get(member);
             if (score == null) {
                 return null;
+            } else if (sum == null) {
+                sum = weighted(i, score);
+            } else if (Double.isNaN(weights.get(i) * score) && call.context().isVersion3()) {
+                // Redis passes infinity times zero on as NaN, which makes a sum 0 and leaves a minimum or maximum
+                // unchanged.
+                double result = aggregate.applyAsDouble(sum, Double.NaN);
+                sum = Double.isNaN(result) ? sum : result;
+            } else {
+                sum = aggregate.applyAsDouble(sum, weighted(i, score));
             }
-            double weighted = weighted(i, score);
-            sum = sum == null ? weighted : aggregate.applyAsDouble(sum, weighted);
         }
         return sum;
     }

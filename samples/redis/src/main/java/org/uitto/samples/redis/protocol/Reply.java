@@ -63,11 +63,13 @@ sealed interface Reply {
      * The command blocks until one of {@code keys} changes; blocked clients are served in arrival order. Never sent to
      * a client.
      *
+     * @param database the database of the keys
      * @param untilMillis the deadline in replicated time; {@code Keyspace.NEVER} for none
-     * @param otherwise the reply on timeout, and the immediate reply inside a transaction
+     * @param otherwise the reply where commands do not block, as in a transaction; a timeout gives {@link #NULL_ARRAY}
      * @param again the command to retry when a key changes, with arguments such as {@code $} resolved
      */
-    record Waiting(List<Bytes> keys, long untilMillis, Reply otherwise, List<Bytes> again) implements Reply {}
+    record Waiting(int database, List<Bytes> keys, long untilMillis, Reply otherwise, List<Bytes> again)
+            implements Reply {}
 
     static Reply of(long value) {
         return value == 0 ? ZERO : value == 1 ? ONE : new Number(value);

@@ -1,5 +1,6 @@
 package org.uitto.samples.redis.protocol;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -8,21 +9,64 @@ import java.util.List;
 public final class ReplyWriter {
     private static final Bytes OK = Bytes.of("+OK\r\n");
 
-    private final boolean isResp3;
-    private byte[] buffer = new byte[64];
+    private boolean isResp3;
+    private byte[] buffer;
     private int length;
 
-    private ReplyWriter(boolean isResp3) {
-        this.isResp3 = isResp3;
+    /** The bytes that {@link #estimateBytes} adds for the framing of each element. */
+    private static final int FRAMING_BYTES = 16;
+
+    /** @param capacity the expected size of all replies, in bytes */
+    public ReplyWriter(int capacity) {
+        this.buffer = new byte[capacity];
     }
 
     public static Bytes write(Reply reply, boolean isResp3) {
         if (reply == Reply.OK) {
             return OK;
+        } else if (reply instanceof Reply.Encoded encoded) {
+            return encoded.bytes();
         }
-        ReplyWriter writer = new ReplyWriter(isResp3);
-        writer.write(reply);
+        ReplyWriter writer =
+                new ReplyWriter(reply instanceof Reply.Bulk bulk ? bulk.value().length() + FRAMING_BYTES : 64);
+        writer.append(reply, isResp3);
         return Bytes.wrap(Arrays.copyOf(writer.buffer, writer.length));
+    }
+
+    /** Returns the approximate size of the encoded reply, without encoding it. */
+    public static long estimateBytes(Reply reply) {
+        if (reply instanceof Reply.Encoded encoded) {
+            return encoded.bytes().length();
+        } else if (reply instanceof Reply.Bulk bulk) {
+            return (long) FRAMING_BYTES + bulk.value().length();
+        }
+        long bytes = FRAMING_BYTES;
+        for (Reply element : elementsOf(reply)) {
+            bytes += estimateBytes(element);
+        }
+        return bytes;
+    }
+
+    private static List<Reply> elementsOf(Reply reply) {
+        if (reply instanceof Reply.Array array) {
+            return array.elements();
+        } else if (reply instanceof Reply.Map map) {
+            return map.elements();
+        } else if (reply instanceof Reply.Set set) {
+            return set.elements();
+        }
+        return reply instanceof Reply.Pairs pairs ? pairs.elements() : List.of();
+    }
+
+    /** Encodes a reply after the earlier ones. */
+    public void append(Reply reply, boolean asResp3) {
+        isResp3 = asResp3;
+        write(reply);
+    }
+
+    /** Returns the appended replies, without copying them. */
+    public ByteBuffer written() {
+        return ByteBuffer.wrap(buffer, 0, length);
     }
 
     private void write(Reply reply) {

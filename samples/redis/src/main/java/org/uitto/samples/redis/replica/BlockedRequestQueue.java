@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.ExecutionContext;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.DatabaseKey;
 
 /**
  * The blocked requests, in arrival order. Only the leader has them; serving one is an ordinary state change.
@@ -23,7 +24,7 @@ import org.uitto.samples.redis.protocol.Reply;
  */
 public final class BlockedRequestQueue<W> {
     private final Map<W, Reply.Waiting> waiting = new LinkedHashMap<>();
-    private final Map<Bytes, Set<W>> byKey = new HashMap<>();
+    private final Map<DatabaseKey, Set<W>> byKey = new HashMap<>();
 
     /** The requests added and removed since the last {@link #settle}. */
     private final Set<W> added = new LinkedHashSet<>();
@@ -34,8 +35,9 @@ public final class BlockedRequestQueue<W> {
         waiting.put(waiter, blocked);
         added.add(waiter);
         blocked.keys()
-                .forEach(key ->
-                        byKey.computeIfAbsent(key, k -> new LinkedHashSet<>()).add(waiter));
+                .forEach(key -> byKey.computeIfAbsent(
+                                new DatabaseKey(blocked.database(), key), k -> new LinkedHashSet<>())
+                        .add(waiter));
     }
 
     /** Removes a request; returns null if it is not blocked. */
@@ -44,7 +46,9 @@ public final class BlockedRequestQueue<W> {
         if (blocked != null) {
             removed.put(waiter, blocked);
             for (Bytes key : blocked.keys()) {
-                byKey.computeIfPresent(key, (k, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
+                byKey.computeIfPresent(
+                        new DatabaseKey(blocked.database(), key),
+                        (k, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
             }
         }
         return blocked;
@@ -67,29 +71,30 @@ public final class BlockedRequestQueue<W> {
         removed.clear();
     }
 
-    /** A stream reader must also be retried when its key is deleted. */
-    private static boolean readsStream(Reply.Waiting blocked) {
-        return blocked.again().get(0).at(0) == 'x' || blocked.again().get(0).at(0) == 'X';
+    /** Returns whether a blocking command reads streams. It must then also be retried when its key is deleted. */
+    public static boolean readsStream(List<Bytes> command) {
+        return command.get(0).at(0) == 'x' || command.get(0).at(0) == 'X';
     }
 
     /** Serves the requests blocked on keys that the last command touched, and then those that they unblock in turn. */
     public void serve(ExecutionContext context, BiConsumer<W, Reply> served) {
-        Collection<Bytes> touched = context.takeTouched();
+        Collection<DatabaseKey> touched = context.takeTouched();
         boolean isCleared = context.takeCleared();
         if (waiting.isEmpty()) {
             return;
         }
-        Set<Bytes> toServe = new LinkedHashSet<>(touched);
+        Set<DatabaseKey> toServe = new LinkedHashSet<>(touched);
         if (isCleared) {
             toServe.addAll(byKey.keySet());
         }
-        Deque<Bytes> ready = new ArrayDeque<>(toServe);
+        Deque<DatabaseKey> ready = new ArrayDeque<>(toServe);
         while (!ready.isEmpty()) {
-            Bytes key = ready.remove();
+            DatabaseKey key = ready.remove();
             for (W waiter : new ArrayList<>(byKey.getOrDefault(key, Set.of()))) {
                 Reply.Waiting blocked = waiting.get(waiter);
-                boolean isStillEmpty = context.entry(key) == null && blocked != null && !readsStream(blocked);
-                Reply reply = blocked == null || isStillEmpty ? null : context.retry(blocked.again());
+                boolean isStillEmpty = context.entry(key) == null && blocked != null && !readsStream(blocked.again());
+                Reply reply =
+                        blocked == null || isStillEmpty ? null : context.retry(blocked.database(), blocked.again());
                 if (reply != null && !(reply instanceof Reply.Waiting)) {
                     remove(waiter);
                     served.accept(waiter, reply);

@@ -2,13 +2,18 @@ package org.uitto.samples.redis.replica;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
 import org.uitto.samples.redis.commands.CommandTable;
+import org.uitto.samples.redis.commands.Environment;
 import org.uitto.samples.redis.commands.ExecutionContext;
+import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.types.BytesCodec;
 import org.uitto.samples.redis.types.Keyspace;
 
@@ -19,8 +24,22 @@ import org.uitto.samples.redis.types.Keyspace;
 @SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 @Immutable
 public final class CommandsExecuted implements KryoSerializable {
+    /** The extension that marks commands which relied on protocol version 3. */
+    private static final String VERSION_3 = "v3";
+
+    /** The extension with the database of each change, unless all are in database 0. */
+    private static final String DATABASES = "db";
+
+    private static final Environment BEFORE_VERSION_3 = new Environment() {
+        @Override
+        public boolean isVersion3() {
+            return false;
+        }
+    };
+
     private final long timeMillis;
     private final long seed;
+    private final boolean isVersion3;
     private final List<ExecutionContext.Change> changes;
     private final @Nullable Keyspace before;
     private final @Nullable Keyspace after;
@@ -28,11 +47,13 @@ public final class CommandsExecuted implements KryoSerializable {
     private CommandsExecuted(
             long timeMillis,
             long seed,
+            boolean isVersion3,
             List<ExecutionContext.Change> changes,
             @Nullable Keyspace before,
             @Nullable Keyspace after) {
         this.timeMillis = timeMillis;
         this.seed = seed;
+        this.isVersion3 = isVersion3;
         this.changes = changes;
         this.before = before;
         this.after = after;
@@ -40,14 +61,16 @@ public final class CommandsExecuted implements KryoSerializable {
 
     /** Creates the event for the changes that {@code context} has made to {@code before}. */
     static CommandsExecuted of(ExecutionContext context, long seed, Keyspace before) {
-        return new CommandsExecuted(context.nowMillis(), seed, context.changes(), before, context.state());
+        return new CommandsExecuted(
+                context.nowMillis(), seed, context.hasUsedVersion3(), context.changes(), before, context.state());
     }
 
     Keyspace applyTo(Keyspace state, CommandTable commands) {
         if (state == before && after != null) {
             return after;
         }
-        ExecutionContext context = new ExecutionContext(commands, state, timeMillis, seed);
+        ExecutionContext context = new ExecutionContext(
+                commands, state, timeMillis, seed, isVersion3 ? Environment.DEFAULT : BEFORE_VERSION_3);
         changes.forEach(context::replay);
         return context.state();
     }
@@ -60,7 +83,20 @@ public final class CommandsExecuted implements KryoSerializable {
             output.writeVarInt(change.number() * 2 + (change.hasWaited() ? 1 : 0), true);
             BytesCodec.writeAll(output, change.arguments());
         }
-        BytesCodec.end(output);
+        BytesCodec.end(output, event.extensions());
+    }
+
+    private Map<String, Bytes> extensions() {
+        Map<String, Bytes> extensions = new HashMap<>();
+        if (isVersion3) {
+            extensions.put(VERSION_3, Bytes.EMPTY);
+        }
+        if (changes.stream().anyMatch(change -> change.database() != 0)) {
+            ByteBuffer databases = ByteBuffer.allocate(changes.size());
+            changes.forEach(change -> databases.put((byte) change.database()));
+            extensions.put(DATABASES, Bytes.wrap(databases.array()));
+        }
+        return extensions;
     }
 
     public static CommandsExecuted read(Input input) {
@@ -69,9 +105,17 @@ public final class CommandsExecuted implements KryoSerializable {
         List<ExecutionContext.Change> changes = new ArrayList<>();
         for (int left = BytesCodec.readCount(input); left > 0; left--) {
             int number = input.readVarInt(true);
-            changes.add(new ExecutionContext.Change(number / 2, number % 2 == 1, BytesCodec.readAll(input)));
+            changes.add(new ExecutionContext.Change(number / 2, number % 2 == 1, 0, BytesCodec.readAll(input)));
         }
-        BytesCodec.readEnd(input);
-        return new CommandsExecuted(timeMillis, seed, changes, null, null);
+        Map<String, Bytes> extensions = BytesCodec.readEnd(input);
+        Bytes databases = extensions.getOrDefault(DATABASES, Bytes.EMPTY);
+        for (int i = 0; i < databases.length(); i++) {
+            ExecutionContext.Change change = changes.get(i);
+            changes.set(
+                    i,
+                    new ExecutionContext.Change(
+                            change.number(), change.hasWaited(), databases.at(i), change.arguments()));
+        }
+        return new CommandsExecuted(timeMillis, seed, extensions.containsKey(VERSION_3), changes, null, null);
     }
 }

@@ -1,55 +1,42 @@
 package org.uitto.samples.redis.replica;
 
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.LongUnaryOperator;
-import java.util.function.Predicate;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.LineageAware;
+import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.samples.redis.commands.Command;
-import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.commands.ExecutionContext;
 import org.uitto.samples.redis.commands.InternalCommands;
-import org.uitto.samples.redis.protocol.Bytes;
-import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
-import org.uitto.samples.redis.protocol.ReplyWriter;
 import org.uitto.samples.redis.types.Keyspace;
 
 /**
  * The Redis keyspace and commands as a replicated actor. Each command of the actor is a batch of requests from many
- * clients. Blocked clients, as with {@code BLPOP}, are known only to the leader; serving one is an ordinary event.
+ * clients. The leader queues the blocked clients of its own node, as with {@code BLPOP}; serving one is an ordinary event.
  */
-@SuppressWarnings("ReferenceEquality")
-public // A changed value is a different instance.
-final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, CommandsExecuted, Keyspace>
-        implements LineageAware {
+public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, CommandsExecuted, Keyspace>
+        implements LineageAware, ProtocolVersionAware {
     /** The name of the actor on every node; with several groups, the name of the first. */
     public static final String NAME = "redis";
 
     /** The resolution of removing expired keys. They are invisible in the meantime. */
     private static final long EXPIRY_STEP_MILLIS = 100;
 
-    /** Larger replies are not written to the log with an event. */
-    private static final int MAX_LOGGED_REPLY_BYTES = 1024;
+    /** The protocol version that numbered databases and keyspace notifications need. */
+    private static final int VERSION_3 = 3;
 
     /** The commands of this actor. */
     public sealed interface Task extends KryoSerializable {}
@@ -75,8 +62,8 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
         /** Reports a new committed state. */
         void committed(Keyspace state);
 
-        /** Delivers encoded replies for requests of this node's clients, by request number. */
-        void served(Map<Long, Bytes> replies);
+        /** Delivers replies for requests of this node's clients, by request number. */
+        void served(Map<Long, Reply> replies);
 
         /**
          * Reports that this node is no longer the leader.
@@ -88,50 +75,36 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
         void leadershipLost(long term, List<Long> waiting, List<Long> unknown);
     }
 
-    /** A blocked request and its protocol version. */
-    private record BlockedRequest(long number, boolean isResp3) {}
-
-    /** The number of recently unblocked requests that are remembered for deduplication. */
-    private static final int MAX_REMEMBERED = 10_000;
-
-    private final CommandTable commands = CommandTable.ofKeyspace();
-    private final BlockedRequestQueue<BlockedRequest> waiters = new BlockedRequestQueue<>();
-
-    /** The requests whose replies wait for an event to be committed. */
-    private final Set<Long> uncommitted = new HashSet<>();
-
-    /** The recently unblocked requests, oldest first. */
-    private final Set<Long> unblocked = new LinkedHashSet<>();
-
-    /** The state that the latest event was based on, and the requests that it would serve. */
-    private @Nullable Keyspace lastEventBase;
-
-    private Set<Long> servedByLastEvent = Set.of();
+    private final ReplicaSetup setup;
+    private final Listener listener;
+    private final LeaderState leader;
+    private volatile IntSupplier protocolVersion = this::initialProtocolVersion;
     private boolean isRecovered;
 
-    /** Mixed into the key versions that WATCH compares, which repeat after a restore or a recovery. 0 before the first of these. */
-    private long versionSalt;
-
-    private final String node;
-    private final Predicate<Keyspace> isFull;
-    private final LongUnaryOperator clock;
-    private final Listener listener;
-
-    /**
-     * @param node this node
-     * @param isFull whether a state has reached the memory limit
-     * @param clock returns the time in epoch milliseconds, but never less than its argument
-     */
-    public ReplicatedRedis(String node, Predicate<Keyspace> isFull, LongUnaryOperator clock, Listener listener) {
-        this.node = node;
-        this.isFull = isFull;
-        this.clock = clock;
+    public ReplicatedRedis(ReplicaSetup setup, Listener listener) {
+        this.setup = setup;
         this.listener = listener;
+        this.leader = new LeaderState(setup, this::isVersion3);
+    }
+
+    @Override
+    public int initialProtocolVersion() {
+        return VERSION_3;
+    }
+
+    @Override
+    public void useProtocolVersion(IntSupplier agreed) {
+        protocolVersion = agreed;
+    }
+
+    /** Returns whether this node knows that the group has agreed on protocol version 3. Thread-safe. */
+    public boolean isVersion3() {
+        return protocolVersion.getAsInt() >= VERSION_3;
     }
 
     @Override
     public void onLineage(Lineage lineage) {
-        versionSalt = lineage.current().startedAtMillis() == 0 ? 0 : (long) lineage.currentId() << Integer.SIZE;
+        leader.versionSalt = lineage.current().startedAtMillis() == 0 ? 0 : (long) lineage.currentId() << Integer.SIZE;
     }
 
     @Override
@@ -143,7 +116,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     protected EventHandler<Keyspace, CommandsExecuted> eventHandler() {
         return newEventHandlerBuilder()
                 .forAnyState()
-                .onEvent(CommandsExecuted.class, (state, event) -> event.applyTo(state, commands))
+                .onEvent(CommandsExecuted.class, (state, event) -> event.applyTo(state, setup.commands()))
                 .build();
     }
 
@@ -159,18 +132,10 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
                         listener.committed(state);
                     }
                 })
-                .onSignal(ReplicaSignal.LeadershipLost.class, (state, lost) -> dropBlocked(lost.term()))
+                .onSignal(
+                        ReplicaSignal.LeadershipLost.class,
+                        (state, lost) -> leader.onLeadershipLost(lost.term(), listener))
                 .build();
-    }
-
-    private void dropBlocked(long term) {
-        List<BlockedRequest> waiting = waiters.all();
-        waiting.forEach(waiters::remove);
-        waiters.settle(true);
-        lastEventBase = null;
-        listener.leadershipLost(
-                term, waiting.stream().map(BlockedRequest::number).toList(), List.copyOf(uncommitted));
-        uncommitted.clear();
     }
 
     @Override
@@ -199,172 +164,51 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             return Effect().reply(execute.replyTo, new Answers(List.of()));
         }
         long seed = ThreadLocalRandom.current().nextLong();
-        BatchExecution batch = new BatchExecution(begin(state, seed), execute.node.equals(node));
+        BatchExecution batch = begin(state, seed, execute.node.equals(setup.node()));
         List<RequestResult> answers = new ArrayList<>(execute.requests.size());
         for (Request request : execute.requests) {
             answers.add(batch.handle(request));
+            if (batch.isTooLarge() && execute.requests.size() > 1) { // Stop before the replies exhaust the heap.
+                leader.onEvent(state, batch.served().keySet());
+                throw new IllegalStateException("The replies to a batch from node " + execute.node
+                        + " do not fit in one message. That node retries its requests one by one.");
+            }
         }
-        if (batch.context.changes().isEmpty()) {
+        if (batch.context().changes().isEmpty()) {
             return Effect().reply(execute.replyTo, new Answers(answers));
         }
         for (int i = 0; i < answers.size(); i++) {
             answers.set(i, batch.forLog(execute.requests.get(i), answers.get(i)));
         }
-        return batch.persist(state, seed).thenReply(execute.replyTo, after -> new Answers(answers));
+        return persist(batch, state, seed).thenReply(execute.replyTo, after -> new Answers(answers));
     }
 
     private Effect<CommandsExecuted, Keyspace> removeExpired(Keyspace state) {
         long seed = 0;
-        BatchExecution batch = new BatchExecution(begin(state, seed), true);
-        batch.context.run(InternalCommands.EXPIRE);
-        batch.serve();
-        return batch.context.changes().isEmpty() ? Effect().none() : batch.persist(state, seed);
+        BatchExecution batch = begin(state, seed, true);
+        batch.context().run(InternalCommands.EXPIRE);
+        batch.serveBlocked();
+        return batch.context().changes().isEmpty() ? Effect().none() : persist(batch, state, seed);
     }
 
-    private ExecutionContext begin(Keyspace state, long seed) {
-        boolean wasRejected =
-                state == lastEventBase; // The latest event was rejected as too large, so it served no request.
-        waiters.settle(!wasRejected);
-        if (wasRejected) {
-            uncommitted.removeAll(servedByLastEvent);
-            unblocked.removeAll(servedByLastEvent);
-        }
-        lastEventBase = null;
-        return new ExecutionContext(commands, state, clock.applyAsLong(state.timeMillis()), seed);
+    private BatchExecution begin(Keyspace state, long seed, boolean isLocal) {
+        leader.onBatch(state);
+        long nowMillis = setup.clock().applyAsLong(state.timeMillis());
+        return new BatchExecution(
+                new ExecutionContext(setup.commands(), state, nowMillis, seed, leader), leader, isLocal);
     }
 
-    /** The execution of one batch. */
-    private final class BatchExecution {
-        private final ExecutionContext context;
-        private final boolean isLocal;
-        private final Map<Long, Bytes> served = new LinkedHashMap<>();
-
-        BatchExecution(ExecutionContext context, boolean isLocal) {
-            this.context = context;
-            this.isLocal = isLocal;
+    private Effect<CommandsExecuted, Keyspace> persist(BatchExecution batch, Keyspace before, long seed) {
+        Map<Long, Reply> served = batch.served();
+        leader.onEvent(before, served.keySet());
+        Effect<CommandsExecuted, Keyspace> effect =
+                Effect().persist(CommandsExecuted.of(batch.context(), seed, before));
+        if (served.isEmpty()) {
+            return effect;
         }
-
-        RequestResult handle(Request request) {
-            if (isLocal
-                    && request.kind() == Request.Kind.COMMAND
-                    && (uncommitted.contains(request.number()) || unblocked.contains(request.number()))) {
-                // A retry after a slow reply; the result is delivered separately.
-                return RequestResult.OUT_OF_BAND;
-            }
-            Reply reply = switch (request.kind()) {
-                case COMMAND -> run(request.commands().get(0));
-                case TRANSACTION -> transact(request);
-                case WATCH -> versions(request.commands().get(0));
-                case GIVE_UP -> cancel(request);
-            };
-            serve();
-            if (reply instanceof Reply.Waiting waiting) {
-                return await(request, waiting);
-            }
-            Bytes encoded = ReplyWriter.write(reply, request.isResp3());
-            boolean isUnknown = encoded.isEmpty()
-                    && !(isLocal && (uncommitted.contains(request.number()) || served.containsKey(request.number())));
-            return new RequestResult(encoded, isUnknown ? RequestResult.LEADER_ONLY : Keyspace.NEVER);
-        }
-
-        /** Returns the result to store in the log. A large reply is delivered out of band instead. */
-        RequestResult forLog(Request request, RequestResult result) {
-            if (!isLocal || result.reply().length() <= MAX_LOGGED_REPLY_BYTES) {
-                return result;
-            }
-            served.put(request.number(), result.reply());
-            return RequestResult.OUT_OF_BAND;
-        }
-
-        private Reply run(List<Bytes> arguments) {
-            Command command = commands.find(arguments.get(0));
-            if (command != null && command.has(Command.Flag.DENYOOM) && isFull()) {
-                return RedisError.outOfMemory().reply();
-            }
-            return context.run(arguments);
-        }
-
-        private boolean isFull() {
-            return isFull.test(context.state());
-        }
-
-        private Reply transact(Request request) {
-            boolean needsMemory = request.commands().stream()
-                    .map(arguments -> commands.find(arguments.get(0)))
-                    .anyMatch(command -> command != null && command.has(Command.Flag.DENYOOM));
-            if (needsMemory && isFull()) {
-                return new Reply.Error("EXECABORT Transaction discarded because of: "
-                        + RedisError.outOfMemory().getMessage());
-            }
-            for (Request.Watched watched : request.watched()) {
-                if (versionOf(watched.key()) != watched.version()) {
-                    return Reply.NULL_ARRAY;
-                }
-            }
-            return Reply.array(request.commands().stream().map(context::run).toList());
-        }
-
-        private long versionOf(Bytes key) {
-            Keyspace.Entry entry = context.entry(key);
-            return entry == null ? 0 : entry.version() ^ versionSalt;
-        }
-
-        private Reply versions(List<Bytes> keys) {
-            ByteBuffer versions = ByteBuffer.allocate(keys.size() * Long.BYTES);
-            keys.forEach(key -> versions.putLong(versionOf(key)));
-            return new Reply.Encoded(Bytes.wrap(versions.array()));
-        }
-
-        private Reply cancel(Request request) {
-            // Only this node's clients block here; other nodes may use the same request numbers.
-            Reply.Waiting waiting =
-                    isLocal ? waiters.remove(new BlockedRequest(request.number(), request.isResp3())) : null;
-            if (waiting != null) {
-                remember(request.number());
-                return waiting.otherwise();
-            }
-            return new Reply.Encoded(Bytes.EMPTY);
-        }
-
-        private RequestResult await(Request request, Reply.Waiting waiting) {
-            if (!isLocal) {
-                return new RequestResult(Bytes.EMPTY, RequestResult.LEADER_ONLY);
-            }
-            waiters.add(new BlockedRequest(request.number(), request.isResp3()), waiting);
-            return new RequestResult(
-                    Bytes.EMPTY,
-                    waiting.untilMillis() == Keyspace.NEVER
-                            ? Keyspace.NEVER
-                            : Math.max(1, waiting.untilMillis() - context.nowMillis()));
-        }
-
-        /** Serves the blocked requests whose keys have just changed. */
-        void serve() {
-            waiters.serve(context, (blocked, reply) -> {
-                served.put(blocked.number, ReplyWriter.write(reply, blocked.isResp3));
-                remember(blocked.number);
-            });
-        }
-
-        private void remember(long number) {
-            unblocked.add(number);
-            if (unblocked.size() > MAX_REMEMBERED) {
-                unblocked.remove(unblocked.iterator().next());
-            }
-        }
-
-        Effect<CommandsExecuted, Keyspace> persist(Keyspace before, long seed) {
-            lastEventBase = before;
-            servedByLastEvent = served.keySet();
-            Effect<CommandsExecuted, Keyspace> effect = Effect().persist(CommandsExecuted.of(context, seed, before));
-            if (served.isEmpty()) {
-                return effect;
-            }
-            uncommitted.addAll(served.keySet());
-            return effect.thenRun(() -> {
-                uncommitted.removeAll(served.keySet());
-                listener.served(served);
-            });
-        }
+        return effect.thenRun(() -> {
+            leader.uncommitted.removeAll(served.keySet());
+            listener.served(served);
+        });
     }
 }

@@ -5,14 +5,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.util.ByteString;
-import org.apache.pekko.util.ByteStringBuilder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.CommandReader;
@@ -88,6 +88,11 @@ final class Client {
     boolean isReadOnly;
     boolean isClosing;
 
+    /** Whether the client has half-closed the connection. The commands that it sent before are still executed. */
+    boolean isInputClosed;
+
+    int database;
+
     /** The state of {@code CLIENT REPLY OFF} and {@code SKIP}; the skip count includes that command itself. */
     boolean isSilent;
 
@@ -114,7 +119,12 @@ final class Client {
     @Nullable
     PendingRequest lastOutsideFirstGroup;
 
-    private ByteStringBuilder output = new ByteStringBuilder();
+    /** Whether a check of its progress in reading replies is scheduled. */
+    boolean isOutputWatched;
+
+    final OutputQueue output = new OutputQueue();
+    private final Consumer<Client> onWritten;
+    private long writtenChunks;
     private boolean isWriting;
     private boolean isReadingPaused;
     private long writingBytes;
@@ -122,7 +132,9 @@ final class Client {
     /** The total size of the pending requests. */
     long pendingBytes;
 
-    Client(long id, Channel connection, int maxRequestBytes, long nowMillis) {
+    /** @param onWritten called when the socket has accepted output that it could not take at once */
+    Client(long id, Channel connection, int maxRequestBytes, long nowMillis, Consumer<Client> onWritten) {
+        this.onWritten = onWritten;
         this.id = id;
         this.connection = connection;
         this.address = text(connection.remoteAddress());
@@ -140,7 +152,7 @@ final class Client {
 
     /** Returns the slot of the watched keys. */
     int watchedSlot() {
-        return watched.isEmpty() ? Slots.NONE : Slots.of(watched.get(0).key());
+        return watched.isEmpty() ? Slots.NONE : Slots.of(watched.get(0).key().key());
     }
 
     int subscriptions() {
@@ -164,15 +176,19 @@ final class Client {
     }
 
     private void reply(PendingRequest request, Reply reply) {
-        request.reply = ReplyWriter.write(reply, isResp3);
+        request.reply = encode(reply);
         pending.add(request);
+    }
+
+    private Reply encode(Reply reply) {
+        return new Reply.Encoded(ReplyWriter.write(reply, isResp3));
     }
 
     /** Sends a push message after the replies that are ready. */
     void push(Reply message) {
         flushReplies();
         if (isResp3 || pending.isEmpty()) {
-            write(ReplyWriter.write(message, isResp3));
+            output.add(encode(message), isResp3);
         } else {
             replyAlways(message); // In RESP2 it would otherwise be mistaken for a pending reply.
         }
@@ -199,7 +215,9 @@ final class Client {
                 lastOutsideFirstGroup = null;
             }
             pendingBytes -= request.bytes;
-            write(request.isSilent ? null : request.reply);
+            if (!request.isSilent && request.reply != null) {
+                output.add(request.reply, request.isResp3);
+            }
         }
     }
 
@@ -212,36 +230,33 @@ final class Client {
         return first.reply != null;
     }
 
-    private void write(@Nullable Bytes bytes) {
-        if (bytes != null) {
-            output.putBytes(bytes.shared());
-        }
-    }
-
     /** Returns the size of the output that has not yet been written to the socket. */
     long unsentBytes() {
-        return output.length() + writingBytes;
+        return output.bytes() + writingBytes;
     }
 
-    /**
-     * Returns the size of the output queued behind the current write. A single reply, however large, does not count.
-     */
-    long queuedBytes() {
-        return isWriting ? output.length() : 0;
+    /** Returns a number that grows while the client reads its replies. */
+    long writtenChunks() {
+        return writtenChunks;
     }
 
     private void send() {
-        if (!isWriting && !output.isEmpty()) {
-            ByteString ready = output.result();
-            output = new ByteStringBuilder();
-            ChannelFuture written = connection.writeAndFlush(Unpooled.wrappedBuffer(ready.toArrayUnsafe()));
+        while (!isWriting && !output.isEmpty()) {
+            if (!connection.isActive()) {
+                output.clear();
+                return;
+            }
+            ByteBuffer chunk = output.takeChunk();
+            writtenChunks++;
+            int length = chunk.remaining();
+            ChannelFuture written = connection.writeAndFlush(Unpooled.wrappedBuffer(chunk));
             if (!written.isDone()) {
                 isWriting = true;
-                writingBytes = ready.length();
+                writingBytes = length;
                 written.addListener(done -> {
                     isWriting = false;
                     writingBytes = 0;
-                    flush();
+                    onWritten.accept(this);
                 });
             }
         }

@@ -76,7 +76,7 @@ final class ClientCommands {
                 + " age=" + (now - client.connectedAtMillis) / 1000 + " idle="
                 + Math.max(0, now - client.lastMillis) / 1000
                 + " flags=" + flags(client)
-                + " db=0 sub=" + client.channels.size() + " psub=" + client.patterns.size()
+                + " db=" + client.database + " sub=" + client.channels.size() + " psub=" + client.patterns.size()
                 + " ssub=0 multi=" + (client.transaction == null ? -1 : client.transaction.commands.size())
                 + " qbuf=" + client.reader.bufferedBytes() + " qbuf-free=0 argv-mem=0 multi-mem="
                 + (client.transaction == null ? 0 : client.transaction.bytes())

@@ -105,7 +105,7 @@ final class ClusterView {
         return groupsOf(master).stream().mapToLong(group -> of(group).term()).sum();
     }
 
-    private String idOf(String node) {
+    String idOf(String node) {
         return Hashing.sha256()
                 .hashString(cluster + "/" + node, StandardCharsets.UTF_8)
                 .toString()
@@ -116,7 +116,7 @@ final class ClusterView {
         return idOf(own);
     }
 
-    private Contact addressOf(String node) {
+    Contact addressOf(String node) {
         return addresses.getOrDefault(node, new Contact("", 0));
     }
 
@@ -206,6 +206,15 @@ final class ClusterView {
 
     Contact masterAddress() {
         return addressOf(masterOf(own));
+    }
+
+    /** Returns the leader of the first group followed by the other nodes, except for one that may have just failed. */
+    List<String> leaderAndFollowers() {
+        return shardOf(of(0).latest());
+    }
+
+    String own() {
+        return own;
     }
 
     int ownPort() {

@@ -3,6 +3,7 @@ package org.uitto.samples.redis.server;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -12,7 +13,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -20,8 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
+import jdk.net.ExtendedSocketOptions;
+import org.uitto.tools.tls.ServerTls;
 
 /**
  * Accepts and reads the client connections of a node, with or without TLS. A single thread reads all of them in arrival
@@ -31,6 +34,7 @@ import javax.net.ssl.SSLEngine;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection, which is reported.
 final class ConnectionAcceptor implements AutoCloseable {
     private static final int BACKLOG = 1024;
+    private static final int KEEPALIVE_PROBES = 3;
     private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
     /** Receives connection events, on the event loop. */
@@ -45,12 +49,16 @@ final class ConnectionAcceptor implements AutoCloseable {
         void closed(Channel connection);
     }
 
-    private final Optional<Supplier<SSLEngine>> tls;
+    private final Optional<ServerTls<SslContext>> tls;
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("uitto-redis", true), NioIoHandler.newFactory());
 
-    ConnectionAcceptor(Optional<Supplier<SSLEngine>> tls) {
+    /** The idle time before the first TCP keepalive probe on new connections; 0 for no probes. Confined to the event loop. */
+    int keepaliveSeconds;
+
+    ConnectionAcceptor(Optional<ServerTls<SslContext>> tls, int keepaliveSeconds) {
         this.tls = tls;
+        this.keepaliveSeconds = keepaliveSeconds;
     }
 
     /**
@@ -68,12 +76,13 @@ final class ConnectionAcceptor implements AutoCloseable {
                 .group(thread)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel connection) {
-                        tls.ifPresent(engine -> connection.pipeline().addLast(new SslHandler(engine.get())));
+                        enableKeepalive(connection);
+                        tls.ifPresent(current ->
+                                connection.pipeline().addLast(current.context().newHandler(connection.alloc())));
                         connection.pipeline().addLast(new ConnectionHandler(listener));
                     }
                 })
@@ -86,6 +95,25 @@ final class ConnectionAcceptor implements AutoCloseable {
                     }
                 });
         return listening;
+    }
+
+    /** As in Redis, a dead peer is detected after twice the idle time. A platform that lacks one of these options ignores it. */
+    private void enableKeepalive(Channel connection) {
+        if (keepaliveSeconds > 0) {
+            ChannelConfig options = connection.config();
+            options.setOption(ChannelOption.SO_KEEPALIVE, true);
+            options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), keepaliveSeconds);
+            options.setOption(
+                    NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
+                    Math.max(1, keepaliveSeconds / KEEPALIVE_PROBES));
+            options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), KEEPALIVE_PROBES);
+        }
+    }
+
+    /** Returns whether a connection has not yet completed its TLS handshake. */
+    static boolean isInHandshake(Channel connection) {
+        SslHandler handler = connection.pipeline().get(SslHandler.class);
+        return handler != null && !handler.handshakeFuture().isSuccess();
     }
 
     /** Forwards the events of one connection to the listener. */

@@ -4,11 +4,15 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.Command;
+import org.uitto.samples.redis.commands.DatabaseCommands;
 import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.EncodedReplies;
 import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.replica.Request;
 
 /** The connection commands, except those of {@link ClientCommands}. */
 final class ConnectionCommands {
@@ -40,19 +44,34 @@ final class ConnectionCommands {
         all.add("reset", 1, preAuthFlags, commands::reset);
         all.add("ping", -1, "fast", ConnectionCommands::ping);
         all.add("echo", 2, "fast", (client, arguments) -> Reply.of(arguments.get(1)));
-        all.add("select", 2, "loading stale fast", (client, arguments) -> {
-            if (Numbers.integer(arguments.get(1)) != 0) {
-                throw new RedisError(
-                        server.cluster().isCluster()
-                                ? "ERR SELECT is not allowed in cluster mode"
-                                : "ERR DB index is out of range");
-            }
-            return Reply.OK;
-        });
+        all.add(DatabaseCommands.SELECT, 2, "loading stale fast", commands::select);
         ClientCommands.addTo(all, server);
         all.add("readonly", 1, "loading stale fast", (client, arguments) -> setReadOnly(client, true));
         all.add("readwrite", 1, "loading stale fast", (client, arguments) -> setReadOnly(client, false));
         all.add("asking", 1, "fast", (client, arguments) -> Reply.OK);
+    }
+
+    private @Nullable Reply select(Client client, List<Bytes> arguments) {
+        int database = DatabaseCommands.parse(arguments.get(1));
+        if (database != 0 && settings.slots().groups() > 1) {
+            throw new RedisError("ERR SELECT is not allowed in cluster mode");
+        } else if (database == 0 || server.store().isVersion3()) {
+            client.database = database;
+            return Reply.OK;
+        }
+        // The leader may already know of an upgrade. One of release 0.2 does not know the command.
+        PendingRequest pending =
+                server.requests().send(client, 0, Request.Kind.COMMAND, List.of(arguments), List.of(), true);
+        pending.onReply = reply -> {
+            if (!EncodedReplies.isError(reply)) {
+                client.database = database;
+            }
+            return reply.toString().startsWith("-ERR unknown command")
+                    ? RedisError.needsUpgrade(DatabaseCommands.FEATURE).reply()
+                    : new Reply.Encoded(reply);
+        };
+        client.stalledOn = pending;
+        return null;
     }
 
     private static Reply setReadOnly(Client client, boolean isReadOnly) {
@@ -150,6 +169,7 @@ final class ConnectionCommands {
         TransactionCommands.reset(client);
         server.channels().unsubscribeAll(client);
         client.name = "";
+        client.database = 0;
         client.isResp3 = false;
         client.isReadOnly = false;
         client.isSilent = false;

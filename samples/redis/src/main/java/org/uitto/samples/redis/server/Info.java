@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.uitto.node.Contact;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.Database;
 import org.uitto.samples.redis.types.Keyspace;
 
 /** Builds the reply to {@code INFO}, with the field names that dashboards expect. */
@@ -139,8 +140,10 @@ final class Info {
                 instantaneous_ops_per_sec:%s
                 rejected_connections:%s
                 total_error_replies:%s
-                expired_keys:0
+                expired_keys:%s
                 evicted_keys:0
+                keyspace_hits:%s
+                keyspace_misses:%s
                 pubsub_channels:%s
                 pubsub_patterns:%s
                 migrate_cached_sockets:0
@@ -150,6 +153,9 @@ final class Info {
                         statistics.perSecond(System.currentTimeMillis()),
                         statistics.refusedConnections,
                         statistics.calls.errors(),
+                        statistics.keyspace.expiredKeys(),
+                        statistics.keyspace.hits(),
+                        statistics.keyspace.misses(),
                         server.channels().channels(),
                         server.channels().patterns());
     }
@@ -188,13 +194,19 @@ final class Info {
     }
 
     private String keyspace() {
-        long keys = 0;
-        long expiring = 0;
-        for (int group : server.cluster().localGroups()) {
-            Keyspace state = server.store().latest(group);
-            keys += state.entries().size();
-            expiring += state.expiring();
+        StringBuilder lines = new StringBuilder();
+        for (int number = 0; number < Keyspace.DATABASES; number++) {
+            long keys = 0;
+            long expiring = 0;
+            for (int group : server.cluster().localGroups()) {
+                Database database = server.store().latest(group).database(number);
+                keys += database.entries().size();
+                expiring += database.expiring();
+            }
+            if (keys > 0) {
+                lines.append("db" + number + ":keys=" + keys + ",expires=" + expiring + ",avg_ttl=0\n");
+            }
         }
-        return keys == 0 ? "" : "db0:keys=" + keys + ",expires=" + expiring + ",avg_ttl=0\n";
+        return lines.toString();
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -14,9 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.commands.InternalCommands;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.EncodedReplies;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyWriter;
+import org.uitto.samples.redis.replica.ReplicaSetup;
 import org.uitto.samples.redis.replica.ReplicatedRedis;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Task;
@@ -29,7 +34,7 @@ import org.uitto.samples.redis.types.Keyspace;
  */
 final class KeyspaceReplicaRefs {
     /** The time that a command waits for a leader. As in the etcd server, it covers two elections and a margin. */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     private final ActorSystem<?> system;
     private final RedisServer server;
@@ -50,13 +55,27 @@ final class KeyspaceReplicaRefs {
     void start(ServerClock clock) {
         List<String> nodes = List.copyOf(settings.addresses().keySet());
         for (Group group : groups) {
-            ReplicatedActor<Task> actor = ReplicatedActor.of(
-                    Slots.nameOf(group.number),
-                    () -> new ReplicatedRedis(node, state -> isFull(group, state), clock, group));
+            ReplicatedActor<Task> actor =
+                    ReplicatedActor.of(Slots.nameOf(group.number), () -> newReplica(group, clock));
             boolean isSpread = groups.size() > 1 && nodes.size() > 1;
             actors.add(Raft.get(system)
                     .start(isSpread ? actor.withPreferredNode(nodes.get(group.number % nodes.size())) : actor));
         }
+    }
+
+    private ReplicatedRedis newReplica(Group group, ServerClock clock) {
+        CommandTable commands = CommandTable.ofKeyspace();
+        ReplicaSetup setup = new ReplicaSetup(
+                node, commands, groups.size() > 1, state -> isFull(group, state), clock, server.statistics().keyspace);
+        ReplicatedRedis replica = new ReplicatedRedis(setup, group);
+        group.replica = replica;
+        return replica;
+    }
+
+    /** Returns whether this node knows that the first group has agreed on protocol version 3. */
+    boolean isVersion3() {
+        ReplicatedRedis replica = groups.get(0).replica;
+        return replica != null && replica.isVersion3();
     }
 
     /**
@@ -64,7 +83,8 @@ final class KeyspaceReplicaRefs {
      */
     CompletionStage<Long> countGroups() {
         return ask(0, "", List.of(Request.command(0, false, InternalCommands.groups(groups.size()))))
-                .thenApply(all -> all.answers().get(0).reply())
+                .thenApply(all -> ReplyWriter.write(
+                        Objects.requireNonNull(all.answers().get(0).reply()), false))
                 .thenApply(reply -> EncodedReplies.isError(reply)
                         ? 1
                         : EncodedReplies.number(reply)); // A leader of an older version has one group.
@@ -103,6 +123,10 @@ final class KeyspaceReplicaRefs {
         return groups.get(group).batcher;
     }
 
+    LocalWaiters waiters(int group) {
+        return groups.get(group).waiters;
+    }
+
     /** Returns the local replica's state of a group. */
     Keyspace latest(int group) {
         return groups.get(group).latest;
@@ -128,8 +152,11 @@ final class KeyspaceReplicaRefs {
     }
 
     /** Returns the local entry of {@code key}, even if it has expired. */
-    Keyspace.@Nullable Entry entry(Bytes key) {
-        return latest(slots().groupOf(Slots.of(key))).entries().get(key);
+    Keyspace.@Nullable Entry entry(int database, Bytes key) {
+        return latest(slots().groupOf(Slots.of(key)))
+                .database(database)
+                .entries()
+                .get(key);
     }
 
     long maxBytes() {
@@ -149,10 +176,13 @@ final class KeyspaceReplicaRefs {
     private final class Group implements ReplicatedRedis.Listener {
         private final int number;
         private final RequestBatcher batcher;
+        private final LocalWaiters waiters;
+        private volatile @Nullable ReplicatedRedis replica;
         private volatile Keyspace latest = Keyspace.EMPTY;
 
         Group(int number) {
             this.number = number;
+            this.waiters = new LocalWaiters(server, number);
             this.batcher = new RequestBatcher(
                     server::execute,
                     outcome -> server.requests().onBatchOutcome(number, outcome),
@@ -162,19 +192,21 @@ final class KeyspaceReplicaRefs {
         @Override
         public void recovered(Keyspace state) {
             latest = state;
+            waiters.onCommitted();
         }
 
         @Override
         public void committed(Keyspace state) {
             long seen = latest.backlog().count();
             latest = state;
+            waiters.onCommitted();
             if (state.backlog().count() != seen) {
                 server.execute(() -> server.deliver(state.backlog().after(seen)));
             }
         }
 
         @Override
-        public void served(Map<Long, Bytes> replies) {
+        public void served(Map<Long, Reply> replies) {
             server.execute(() -> server.requests().onServed(replies));
         }
 

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Reply;
@@ -24,12 +26,11 @@ import org.uitto.samples.redis.types.Keyspace;
  * <p>Confined to the {@link RedisServer}'s thread.
  */
 final class PendingRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingRequests.class);
+
     private static final Reply UNBLOCKED = new Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
     private static final Reply DISPLACED = new Reply.Error(
             "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
-
-    /** The {@code XREAD} id for the last entry at the time of the request. */
-    private static final Bytes LATEST = Bytes.of("$");
 
     private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -44,7 +45,7 @@ final class PendingRequests {
      */
     private final Map<Long, PendingRequest> awaited = new HashMap<>();
 
-    private final Map<Long, Bytes> earlyReplies = new HashMap<>();
+    private final Map<Long, Reply> earlyReplies = new HashMap<>();
 
     /**
      * The blocked requests that a loss of leadership dropped before they were registered here; true if the request is
@@ -69,7 +70,7 @@ final class PendingRequests {
             List<List<Bytes>> requested,
             List<Request.Watched> watched,
             boolean isReading) {
-        Request request = new Request(nextNumber++, client.isResp3, kind, requested, watched);
+        Request request = new Request(nextNumber++, client.isResp3, client.database, kind, requested, watched, false);
         PendingRequest pending = new PendingRequest(client, request, group);
         client.pending.add(pending);
         if (group != 0) {
@@ -96,6 +97,19 @@ final class PendingRequests {
         return server.store().batcher(group);
     }
 
+    private LocalWaiters waitersOf(PendingRequest pending) {
+        return server.store().waiters(pending.group);
+    }
+
+    /** Sends a blocked request to the leader again. */
+    void resend(PendingRequest pending) {
+        if (pending.request != null) {
+            pending.request = pending.request.retry(
+                    pending.blocked == null ? pending.request.commands().get(0) : pending.blocked.again());
+            batcherOf(pending.group).add(pending, pending.request, false);
+        }
+    }
+
     void onBatchOutcome(int group, BatchOutcome outcome) {
         List<PendingRequest> requests = outcome.batch().requests;
         Set<Client> changed = new LinkedHashSet<>();
@@ -120,52 +134,76 @@ final class PendingRequests {
         Request request = pending.request;
         if (request == null) {
             return;
-        } else if (!result.reply().isEmpty()) {
-            if (request.kind() == Request.Kind.GIVE_UP) {
-                onCancelled(request.number(), result.reply());
-            } else {
-                complete(pending, result.reply());
-            }
-        } else if (request.kind() != Request.Kind.GIVE_UP) {
-            Bytes reply = earlyReplies.remove(request.number());
-            if (reply != null) {
-                complete(pending, reply);
-                return;
-            }
-            Boolean isKnown = lostEarly.remove(request.number());
-            if (isKnown != null && !isKnown) {
-                server.close(pending.client);
-            } else if (isKnown != null || result.waitMillis() == RequestResult.LEADER_ONLY) {
-                setDeadline(pending, result.waitMillis());
-                displace(pending, isKnown != null);
-                redirectDisplaced();
-            } else {
-                await(pending, request, result.waitMillis());
-            }
-        } else if (result.waitMillis() == RequestResult.LEADER_ONLY && awaited.remove(request.number()) != null) {
-            server.close(pending.client); // The leader does not know the request: a previous leader served or lost it.
+        } else if (request.kind() == Request.Kind.GIVE_UP) {
+            onCancelResult(pending.client, request.number(), result);
+            return;
+        }
+        pending.micros += result.micros();
+        Reply reply = result.reply() == null ? earlyReplies.remove(request.number()) : result.reply();
+        if (reply != null) {
+            complete(pending, reply);
+            return;
+        }
+        if (result.blocked() != null) {
+            pending.blocked = result.blocked();
+        }
+        Boolean isKnown = lostEarly.remove(request.number());
+        if (result.waitMillis() == RequestResult.NOT_QUEUED
+                && result.blocked() != null
+                && !server.cluster().isCluster()) {
+            awaitLocally(pending, result.blocked().timeoutMillis());
+            return;
+        }
+        waitersOf(pending).remove(pending);
+        if (result.waitMillis() == RequestResult.NOT_QUEUED && !server.cluster().isCluster()) {
+            complete(pending, DISPLACED); // A leader of release 0.2 does not describe the wait.
+        } else if (isKnown != null && !isKnown) {
+            server.close(pending.client);
+        } else if (isKnown != null || result.waitMillis() == RequestResult.NOT_QUEUED) {
+            setDeadline(pending, result.waitMillis());
+            displace(pending, isKnown != null);
+            redirectDisplaced();
+        } else {
+            await(pending, request, result.waitMillis());
         }
     }
 
-    private void onCancelled(long number, Bytes reply) {
-        PendingRequest pending = awaited.remove(number);
-        if (pending != null) {
-            complete(pending, pending.isUnblocked ? ReplyWriter.write(UNBLOCKED, pending.client.isResp3) : reply);
+    private void onCancelResult(Client client, long number, RequestResult result) {
+        if (result.reply() != null) {
+            PendingRequest pending = awaited.remove(number);
+            if (pending != null) {
+                complete(pending, timeoutReply(pending));
+            }
+        } else if (result.waitMillis() == RequestResult.NOT_QUEUED && awaited.remove(number) != null) {
+            server.close(client); // The leader does not know the request: a previous leader served or lost it.
         }
+    }
+
+    private static Reply timeoutReply(PendingRequest pending) {
+        return pending.isUnblocked ? UNBLOCKED : Reply.NULL_ARRAY;
     }
 
     private void await(PendingRequest pending, Request request, long waitMillis) {
         awaited.put(request.number(), pending);
+        startTimer(pending, waitMillis);
+    }
+
+    private void awaitLocally(PendingRequest pending, long waitMillis) {
+        waitersOf(pending).add(pending);
+        startTimer(pending, waitMillis);
+    }
+
+    private void startTimer(PendingRequest pending, long waitMillis) {
+        setDeadline(pending, waitMillis);
         if (pending.client.isClosed) {
             cancel(pending);
-        } else if (waitMillis != Keyspace.NEVER) {
-            setDeadline(pending, waitMillis);
+        } else if (pending.deadlineNanos != 0) {
             onTimer(pending);
         }
     }
 
     private static void setDeadline(PendingRequest pending, long waitMillis) {
-        boolean isLimited = waitMillis != Keyspace.NEVER && waitMillis != RequestResult.LEADER_ONLY;
+        boolean isLimited = waitMillis != Keyspace.NEVER && waitMillis != RequestResult.NOT_QUEUED;
         if (isLimited && pending.deadlineNanos == 0) { // Keep the deadline from an earlier wait under another leader.
             pending.deadlineNanos =
                     System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, CENTURY_MILLIS));
@@ -187,26 +225,29 @@ final class PendingRequests {
 
     /** Cancels the wait of {@code pending}, unless it already has a reply. */
     void cancel(PendingRequest pending) {
-        if (displaced.remove(pending)) { // There is no leader to notify.
-            onServed(
-                    pending,
-                    ReplyWriter.write(pending.isUnblocked ? UNBLOCKED : Reply.NULL_ARRAY, pending.client.isResp3));
+        LocalWaiters waiters = waitersOf(pending);
+        if (waiters.isInFlight(pending) && !pending.client.isClosed) {
+            pending.deadlineNanos = System.nanoTime(); // It times out if it blocks again.
+        } else if (displaced.remove(pending) || waiters.contains(pending)) { // No leader holds it.
+            onServed(pending, timeoutReply(pending));
         } else if (pending.request != null && awaited.containsKey(pending.request.number())) {
             Request request = Request.cancel(pending.request.number(), pending.request.isResp3());
             batcherOf(pending.group).add(new PendingRequest(pending.client, request, pending.group), request, false);
         }
     }
 
-    private void complete(PendingRequest pending, Bytes reply) {
+    private void complete(PendingRequest pending, Reply reply) {
+        if (pending.reply != null) {
+            return; // Its client has disconnected during a retry.
+        }
         Client client = pending.client;
-        if (pending.request != null && pending.request.kind() == Request.Kind.WATCH) {
-            pending.reply =
-                    ReplyWriter.write(TransactionCommands.watched(client, pending.request, reply), client.isResp3);
-        } else {
-            pending.reply = reply;
-            if (!pending.command.isEmpty()) {
-                server.statistics().calls.executed(pending.command, reply);
-            }
+        pending.reply =
+                pending.onReply == null ? reply : pending.onReply.apply(ReplyWriter.write(reply, pending.isResp3));
+        if (pending.command != null) {
+            server.statistics().executed(client, pending.command, pending.arguments, pending.reply, pending.micros);
+        }
+        if (pending.blocked != null) {
+            waitersOf(pending).remove(pending);
         }
         if (pending.timer != null) {
             pending.timer.cancel(false);
@@ -217,11 +258,11 @@ final class PendingRequests {
     }
 
     /** See {@code ReplicatedRedis.Listener.served}. */
-    void onServed(Map<Long, Bytes> replies) {
+    void onServed(Map<Long, Reply> replies) {
         replies.forEach(this::onServed);
     }
 
-    private void onServed(long number, Bytes reply) {
+    private void onServed(long number, Reply reply) {
         PendingRequest pending = awaited.remove(number);
         if (pending == null) {
             earlyReplies.put(number, reply);
@@ -230,7 +271,7 @@ final class PendingRequests {
         }
     }
 
-    private void onServed(PendingRequest pending, Bytes reply) {
+    private void onServed(PendingRequest pending, Reply reply) {
         complete(pending, reply);
         server.resume(pending.client);
     }
@@ -243,10 +284,15 @@ final class PendingRequests {
         if (failure instanceof ReplicationException.Rejected && requests.size() > 1) {
             batcherOf(group).retryIndividually(outcome.batch());
             return;
+        } else if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
+            LOG.warn(
+                    "The outcome of {} Redis requests is unknown; closing the connections of their clients: {}",
+                    requests.size(),
+                    String.valueOf(failure));
         }
         for (PendingRequest pending : requests) {
             boolean isCancellation = pending.request != null && pending.request.kind() == Request.Kind.GIVE_UP;
-            Bytes served =
+            Reply served =
                     pending.request == null || isCancellation ? null : earlyReplies.remove(pending.request.number());
             if (served != null) {
                 onServed(pending, served);
@@ -257,7 +303,7 @@ final class PendingRequests {
                             server.schedule(Duration.ofSeconds(1), () -> onTimer(original)); // Retry the cancellation.
                 }
             } else if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
-                complete(pending, ReplyWriter.write(toReply(reason), pending.client.isResp3));
+                complete(pending, toReply(reason));
                 server.resume(pending.client);
             } else {
                 server.close(
@@ -311,8 +357,8 @@ final class PendingRequests {
     }
 
     /**
-     * Marks a blocked request for redirection to the new leader, unless it has timed out or is an {@code XREAD} from
-     * {@code $}, whose position is lost.
+     * Marks a blocked request for a retry with the new leader, or for redirection to it. An {@code XREAD} from {@code $} is
+     * not redirected, because it would lose its position.
      *
      * @param hasWaited whether it was blocked on this node
      */
@@ -320,9 +366,8 @@ final class PendingRequests {
         if (pending.client.isClosed || pending.request == null) {
             return;
         }
-        List<Bytes> arguments = pending.request.commands().get(0);
-        if (hasWaited && arguments.get(0).is("XREAD") && arguments.contains(LATEST)) {
-            onServed(pending, ReplyWriter.write(DISPLACED, pending.client.isResp3));
+        if (hasWaited && pending.blocked != null && server.cluster().isCluster()) {
+            onServed(pending, DISPLACED);
             return;
         }
         displaced.add(pending);
@@ -339,13 +384,12 @@ final class PendingRequests {
             if (!leadership.isKnown() || !displaced.remove(pending) || pending.client.isClosed || request == null) {
                 continue;
             }
-            if (leadership.isOwn()) {
-                batcherOf(pending.group).add(pending, request, false);
+            if (leadership.isOwn() || !server.cluster().isCluster()) {
+                resend(pending);
             } else {
                 List<Bytes> arguments = request.commands().get(0);
                 int slot = server.store().slots().of(server.commands().of(arguments), arguments);
-                Reply moved = server.cluster().moved(slot).orElse(DISPLACED);
-                onServed(pending, ReplyWriter.write(moved, pending.client.isResp3));
+                onServed(pending, server.cluster().moved(slot).orElse(DISPLACED));
             }
         }
     }
@@ -358,6 +402,8 @@ final class PendingRequests {
     boolean isBlocked(Client client) {
         return client.stalledOn != null
                 && client.stalledOn.request != null
-                && (awaited.containsKey(client.stalledOn.request.number()) || displaced.contains(client.stalledOn));
+                && (awaited.containsKey(client.stalledOn.request.number())
+                        || displaced.contains(client.stalledOn)
+                        || waitersOf(client.stalledOn).contains(client.stalledOn));
     }
 }

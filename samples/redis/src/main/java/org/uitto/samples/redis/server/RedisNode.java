@@ -50,6 +50,7 @@ public final class RedisNode extends AbstractBehavior<Object> {
     /** Starts this node's replicas and listens at {@code address}; requests wait until there is a leader. */
     public static ReplicaHaltDetector start(ActorSystem<?> system, RedisSettings settings, InetSocketAddress address) {
         RedisServer server = new RedisServer(system, settings, address);
+        settings.tls().ifPresent(tls -> tls.watch(system));
         CompletableFuture<Object> serving = new CompletableFuture<>();
         ActorRef<Object> node = system.systemActorOf(
                 Behaviors.setup(context -> new RedisNode(context, server, serving)),

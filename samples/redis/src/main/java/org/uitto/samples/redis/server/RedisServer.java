@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,9 @@ import org.uitto.samples.redis.types.PubSubBacklog;
 final class RedisServer implements ConnectionAcceptor.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RedisServer.class);
 
+    /** How long a client may leave more than the output limit unread without reading any of it. */
+    private static final Duration OUTPUT_STALL_TIMEOUT = Duration.ofSeconds(10);
+
     private final RedisSettings settings;
     private final InetSocketAddress address;
     private final ClusterView cluster;
@@ -47,6 +51,10 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     private final ChannelCommands channels = new ChannelCommands();
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
     private final Statistics statistics = new Statistics();
+    private final SentinelCommands sentinel;
+
+    /** The clients that may not have authenticated yet, oldest first. */
+    private final Set<Client> unverified = new LinkedHashSet<>();
 
     RedisServer(ActorSystem<?> system, RedisSettings settings, InetSocketAddress address) {
         String node = Raft.get(system).node().map(NodeId::value).orElseThrow();
@@ -54,12 +62,14 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         this.address = address;
         this.cluster = settings.view(system.settings().config(), node, address);
         this.store = new KeyspaceReplicaRefs(system, this, settings, node);
-        this.connections = new ConnectionAcceptor(settings.tls());
+        this.connections = new ConnectionAcceptor(settings.tls(), settings.keepaliveSeconds());
         LocalCommands local = new LocalCommands(commands);
         this.router = new Router(this, local);
         ConnectionCommands.addTo(local, this, settings);
         TransactionCommands.addTo(local, this);
         channels.addTo(local);
+        this.sentinel = new SentinelCommands(this, settings);
+        sentinel.addTo(local);
         ServerCommands.addTo(local, this, clock, settings);
     }
 
@@ -100,15 +110,35 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     @Override
     public void opened(Channel connection) {
         Client client = new Client(
-                ++statistics.connections, connection, settings.maxRequestBytes(), System.currentTimeMillis());
+                ++statistics.connections,
+                connection,
+                settings.maxRequestBytes(),
+                System.currentTimeMillis(),
+                this::resume);
         client.needsAuth = !settings.password().isEmpty();
         clients.put(connection, client);
-        if (clients.size() > settings.maxClients()) {
+        if (clients.size() <= settings.maxClients() || evictUnauthenticated()) {
+            unverified.add(client);
+        } else {
             statistics.refusedConnections++;
             client.reply(new Reply.Error("ERR max number of clients reached"));
             client.isClosing = true;
             client.flush();
         }
+    }
+
+    /** Closes the oldest connection that has not authenticated, so that such connections cannot lock clients out. */
+    private boolean evictUnauthenticated() {
+        for (Iterator<Client> oldest = unverified.iterator(); oldest.hasNext(); ) {
+            Client client = oldest.next();
+            oldest.remove();
+            if (client.needsAuth || ConnectionAcceptor.isInHandshake(client.connection)) {
+                statistics.refusedConnections++;
+                close(client);
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -123,9 +153,10 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     /** Processes a client's buffered commands until one must complete before the next. */
     private void read(Client client) {
         try {
-            while (client.stalledOn == null && !client.isClosing && client.queuedBytes() <= settings.maxOutputBytes()) {
+            while (client.stalledOn == null && !client.isClosing && !isOutputFull(client)) {
                 List<Bytes> arguments = client.reader.next(client.needsAuth);
                 if (arguments == null) {
+                    client.isClosing = client.isInputClosed;
                     break;
                 }
                 client.lastMillis = System.currentTimeMillis();
@@ -141,24 +172,61 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         } catch (RuntimeException e) {
             onClientFailure(client, e);
         }
-        client.flush();
-        closeIfOutputFull(client);
+        flush(client);
     }
 
-    private void closeIfOutputFull(Client client) {
-        if (client.queuedBytes() > settings.maxOutputBytes()) {
-            close(client);
+    private boolean isOutputFull(Client client) {
+        return client.output.bytes() > settings.maxOutputBytes();
+    }
+
+    private void flush(Client client) {
+        client.flush();
+        if (client.isInputClosed && requests.isBlocked(client)) {
+            close(client); // It may be gone, and must not take an element that another client waits for.
+        } else if (client.output.ownBytes() > settings.maxOutputBytes()) {
+            closeForUnreadOutput(client);
+        } else if (isOutputFull(client)) {
+            watchOutput(client);
         }
+    }
+
+    /** Closes the connection unless the client reads some of its replies in time. Its further commands wait meanwhile. */
+    private void watchOutput(Client client) {
+        if (client.isOutputWatched) {
+            return;
+        }
+        client.isOutputWatched = true;
+        long written = client.writtenChunks();
+        schedule(OUTPUT_STALL_TIMEOUT, () -> {
+            client.isOutputWatched = false;
+            if (isOutputFull(client) && client.writtenChunks() == written) {
+                closeForUnreadOutput(client);
+            } else {
+                flush(client);
+            }
+        });
+    }
+
+    private void closeForUnreadOutput(Client client) {
+        LOG.warn(
+                "Closing the connection of the client at {}: it has {} bytes of unread replies, and the limit is {}"
+                        + " (uitto-redis.max-output-bytes, at most a third of the heap)",
+                client.address,
+                client.output.bytes(),
+                settings.maxOutputBytes());
+        close(client);
     }
 
     /** Flushes a client's replies, and resumes reading if it was stalled. */
     void resume(Client client) {
-        if (client.stalledOn == null && client.reader.pendingBytes() > 0) {
-            read(client);
-        } else {
+        if (isOutputFull(client)) {
             client.flush();
         }
-        closeIfOutputFull(client);
+        if (client.stalledOn == null && (client.reader.pendingBytes() > 0 || client.isInputClosed)) {
+            read(client);
+        } else {
+            flush(client);
+        }
     }
 
     /** Delivers published messages to their subscribers. */
@@ -171,8 +239,13 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     void onRoleChanged(RoleChanged changed) {
         for (int group = 0; group < store.slots().groups(); group++) {
             if (changed.group().value().equals(Slots.nameOf(group))) {
-                cluster.of(group).onLeader(changed.term(), changed.leader().map(NodeId::value));
+                GroupLeaderTracker leadership = cluster.of(group);
+                leadership.onLeader(changed.term(), changed.leader().map(NodeId::value));
                 requests.redirectDisplaced();
+                if (leadership.isKnown()) {
+                    store.waiters(group).retryAll();
+                    sentinel.onLeader();
+                }
             }
         }
     }
@@ -180,11 +253,9 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     @Override
     public void inputClosed(Channel connection) {
         Client client = clients.get(connection);
-        if (client != null && requests.isBlocked(client)) {
-            close(client);
-        } else if (client != null) {
-            client.isClosing = true;
-            client.flush();
+        if (client != null) {
+            client.isInputClosed = true;
+            resume(client);
         }
     }
 
@@ -202,11 +273,17 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         if (client != null && clients.remove(client.connection) != null) {
             client.isClosing = true;
             client.isClosed = true;
+            client.output.clear();
+            unverified.remove(client);
             channels.unsubscribeAll(client);
             if (client.stalledOn != null) {
                 requests.cancel(client.stalledOn);
             }
         }
+    }
+
+    ConnectionAcceptor connections() {
+        return connections;
     }
 
     CommandTable commands() {

@@ -1,21 +1,24 @@
 package org.uitto.samples.redis.server;
 
 import com.typesafe.config.Config;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.net.InetSocketAddress;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import org.uitto.node.Contact;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ServiceSettings;
+import org.uitto.tools.tls.ServerTls;
 
 /**
  * The {@code uitto-redis} settings, documented in {@code reference.conf}.
@@ -23,19 +26,25 @@ import org.uitto.tools.server.ServiceSettings;
  * @param addresses the configured client address of each node
  * @param slots the mapping of hash slots to groups
  * @param cluster {@code on}, {@code off}, or {@code auto}
+ * @param sentinelMasterName the name under which Sentinel clients find the leader
  * @param password the client password; empty for no authentication
- * @param tls creates the TLS engines for clients, if TLS is enabled
+ * @param tls the TLS context for clients, if TLS is enabled
  */
 public record RedisSettings(
         Map<String, Contact> addresses,
         Slots slots,
         String cluster,
+        String sentinelMasterName,
         String password,
         int maxClients,
+        int keepaliveSeconds,
         int maxRequestBytes,
         long maxOutputBytes,
         long storeBytes,
-        Optional<Supplier<SSLEngine>> tls) {
+        Optional<ServerTls<SslContext>> tls) {
+    /** The longest idle time before a keepalive probe that Linux accepts. */
+    static final int MAX_KEEPALIVE_SECONDS = 32_767;
+
     private static final String ROOT = "uitto-redis";
     private static final long MIB = 1024 * 1024;
     private static final int MAX_GROUPS = 64;
@@ -59,14 +68,18 @@ public record RedisSettings(
                 all.addresses(),
                 new Slots((int) all.number("groups", 1, MAX_GROUPS)),
                 cluster(all),
+                sentinelMasterName(all),
                 settings.getString(all.path("password")),
                 (int) all.number("max-clients", 1, 1_000_000),
+                keepaliveSeconds(all),
                 (int) all.bytes("max-request-bytes", 1024, MAX_REQUEST_BYTES),
-                all.bytes("max-output-bytes", 1024, 2000 * MIB),
+                Math.min(
+                        all.bytes("max-output-bytes", 1024, 2000 * MIB),
+                        Runtime.getRuntime().maxMemory() / 3),
                 Math.min(
                         all.bytes("store-bytes", 1, 1800 * MIB),
                         Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE),
-                tls(all)));
+                all.tls(RedisSettings::newTlsContext)));
     }
 
     private static String cluster(ServiceSettings all) {
@@ -81,19 +94,36 @@ public record RedisSettings(
         return cluster;
     }
 
-    private static SslContextBuilder builder(ServiceSettings.TlsFiles files) {
-        SslContextBuilder builder = SslContextBuilder.forServer(files.certificate(), files.key());
-        files.trustedCa().ifPresent(ca -> builder.trustManager(ca).clientAuth(ClientAuth.REQUIRE));
-        return builder;
+    private static String sentinelMasterName(ServiceSettings all) {
+        String path = all.path("sentinel-master-name");
+        String name = all.settings().getString(path);
+        if (!name.matches("[!-~]+")) {
+            throw new SettingsRefused(
+                    all.location(path) + "\"" + name + "\" is not a name of ASCII characters without spaces.");
+        }
+        return name;
     }
 
-    private static Optional<Supplier<SSLEngine>> tls(ServiceSettings all) throws SSLException {
-        Optional<SslContextBuilder> tls = all.tls().map(RedisSettings::builder);
-        if (tls.isEmpty()) {
-            return Optional.empty();
+    private static int keepaliveSeconds(ServiceSettings all) {
+        String path = all.path("tcp-keepalive");
+        Duration idle = all.settings().getDuration(path);
+        if (!idle.isZero() && (idle.toSeconds() < 1 || idle.toSeconds() > MAX_KEEPALIVE_SECONDS)) {
+            throw new SettingsRefused(
+                    all.location(path) + "it must be from 1 s to " + MAX_KEEPALIVE_SECONDS + " s, or 0 for no probes.");
         }
-        SslContext context = tls.get().sslProvider(SslProvider.JDK).build();
-        return Optional.of(() -> context.newEngine(ByteBufAllocator.DEFAULT));
+        return (int) idle.toSeconds();
+    }
+
+    private static SslContext newTlsContext(PrivateKey key, List<X509Certificate> chain, Optional<TrustManager> clients)
+            throws SSLException {
+        SslContextBuilder builder = SslContextBuilder.forServer(key, chain).sslProvider(SslProvider.JDK);
+        clients.ifPresent(trust -> builder.trustManager(trust).clientAuth(ClientAuth.REQUIRE));
+        return builder.build();
+    }
+
+    /** Returns a warning if other machines can reach {@code host} and clients need not authenticate. */
+    public static Optional<String> exposureWarning(Config settings, String host) {
+        return new ServiceSettings(settings, ROOT).exposureWarning(host);
     }
 
     /** Removes this node's client address, for a node that listens on a different one. */

@@ -2,9 +2,11 @@ package org.uitto.samples.redis.server;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.Command;
 import org.uitto.samples.redis.commands.CommandTable;
+import org.uitto.samples.redis.commands.DatabaseCommands;
 import org.uitto.samples.redis.commands.InternalCommands;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
@@ -24,7 +26,7 @@ final class Router {
     private final ClusterView cluster;
     private final ChannelCommands channels;
     private final PendingRequests requests;
-    private final CallCounts calls;
+    private final Statistics statistics;
     private final KeyspaceReplicaRefs store;
     private final ScatterGather scatterGather;
 
@@ -34,7 +36,7 @@ final class Router {
         this.cluster = server.cluster();
         this.channels = server.channels();
         this.requests = server.requests();
-        this.calls = server.statistics().calls;
+        this.statistics = server.statistics();
         this.store = server.store();
         this.scatterGather = new ScatterGather(store.slots(), cluster, requests);
     }
@@ -77,9 +79,9 @@ final class Router {
             client.reply(refusal.reply());
             if (running == null) {
                 abortTransaction(client);
-                calls.rejected(commands.find(arguments.get(0)), refusal);
+                statistics.calls.rejected(commands.find(arguments.get(0)), refusal);
             } else {
-                calls.executed(running.name(), ReplyWriter.write(refusal.reply(), false));
+                statistics.executed(client, running, arguments, refusal.reply(), 0);
             }
         } catch (RuntimeException failure) { // A failure must affect only this client.
             abortTransaction(client);
@@ -107,8 +109,16 @@ final class Router {
         List<Bytes> stored = forStore(client, command, arguments);
         LocalCommands.Body body = local.find(command);
         if (stored == null && body != null) {
+            long startNanos = System.nanoTime();
             Reply reply = body.run(client, arguments);
-            calls.executed(command.name(), Bytes.EMPTY);
+            if (!command.name().equals(TransactionCommands.EXEC)) { // It is counted when the store replies.
+                statistics.executed(
+                        client,
+                        command,
+                        arguments,
+                        Reply.OK,
+                        TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos));
+            }
             if (reply != null && ChannelCommands.isSubscribing(command)) {
                 client.replyAlways(reply);
             } else if (reply != null) {
@@ -116,10 +126,10 @@ final class Router {
             }
         } else if (stored != null && scatterGather.handles(command)) {
             scatterGather.execute(client, command, stored);
-            calls.executed(command.name(), Bytes.EMPTY);
+            statistics.executed(client, command, arguments, Reply.OK, 0);
         } else if (stored != null && command.name().equals(InternalCommands.PUBLISH)) {
-            requests.sendInOrder(client, stored).command =
-                    command.name(); // In order, so that subscribers can see the client's earlier writes.
+            // In order, so that subscribers can see the client's earlier writes.
+            requests.sendInOrder(client, stored).countAs(command, arguments);
         } else if (stored != null) {
             boolean isBlocking = command.has(Command.Flag.BLOCKING)
                     && (!command.name().startsWith("xread")
@@ -127,7 +137,7 @@ final class Router {
             boolean isReading = command.has(Command.Flag.READONLY) && !isBlocking;
             PendingRequest pending =
                     requests.send(client, group, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
-            pending.command = command.name();
+            pending.countAs(command, arguments);
             if (isBlocking) {
                 client.stalledOn = pending;
             }
@@ -156,6 +166,9 @@ final class Router {
      */
     List<Bytes> inTransaction(Client client, List<Bytes> arguments) {
         Command command = commands.of(arguments);
+        if (command.name().equals(DatabaseCommands.SELECT)) {
+            return arguments;
+        }
         List<Bytes> stored = forStore(client, command, arguments);
         LocalCommands.Body body = local.find(command);
         if (stored != null || body == null) {

@@ -74,12 +74,13 @@ public final class ScatterGather {
         PendingRequest merged = new PendingRequest(client);
         merged.whenFirst = () -> {
             List<Bytes> replies = parts.stream()
-                    .map(part -> Objects.requireNonNull(part.reply))
+                    .map(part -> ReplyWriter.write(Objects.requireNonNull(part.reply), part.isResp3))
                     .toList();
             merged.reply = replies.stream()
                     .filter(EncodedReplies::isError)
                     .findFirst()
-                    .orElseGet(() -> ReplyWriter.write(merge.apply(replies), client.isResp3));
+                    .<Reply>map(Reply.Encoded::new)
+                    .orElseGet(() -> merge.apply(replies));
         };
         client.pending.add(merged);
     }

@@ -30,7 +30,7 @@ final class ServerCommands {
     private ServerCommands(RedisServer server, ServerClock clock, RedisSettings settings) {
         this.server = server;
         this.clock = clock;
-        this.parameters = new ConfigParameters(settings, server.cluster().isCluster());
+        this.parameters = new ConfigParameters(settings, server);
     }
 
     static void addTo(LocalCommands all, RedisServer server, ServerClock clock, RedisSettings settings) {
@@ -61,6 +61,8 @@ final class ServerCommands {
         commands.addCommand(all);
         commands.addCluster(all);
         commands.addDebug(all);
+        server.statistics().slowLog.addTo(all);
+        server.statistics().latency.addTo(all, server.statistics().calls);
     }
 
     private void addConfig(LocalCommands all) {
@@ -77,7 +79,7 @@ final class ServerCommands {
             throw new RedisError("ERR The server is running without a config file");
         });
         all.addSubcommand("config", "resetstat", 2, (client, arguments) -> {
-            server.statistics().calls.reset();
+            server.statistics().reset();
             return Reply.OK;
         });
     }
@@ -196,22 +198,24 @@ final class ServerCommands {
         all.addSubcommand("debug", "digest", 2, (client, arguments) -> {
             Hasher hasher = Hashing.sha256().newHasher();
             for (Keyspace group : server.store().latest()) {
-                group.entries().forEach(each -> {
-                    hasher.putBytes(each.getKey().shared());
-                    hasher.putBytes(digest(each.getValue()).getBytes(StandardCharsets.US_ASCII));
-                });
+                for (int database = 0; database < Keyspace.DATABASES; database++) {
+                    group.database(database).entries().forEach(each -> {
+                        hasher.putBytes(each.getKey().shared());
+                        hasher.putBytes(digest(each.getValue()).getBytes(StandardCharsets.US_ASCII));
+                    });
+                }
             }
             return new Reply.Simple(hasher.hash().toString().substring(0, DIGEST_LENGTH));
         });
         all.addSubcommand("debug", "digest-value", -2, (client, arguments) -> {
             List<Reply> digests = new ArrayList<>();
             for (Bytes key : arguments.subList(2, arguments.size())) {
-                digests.add(new Reply.Simple(digest(server.store().entry(key))));
+                digests.add(new Reply.Simple(digest(server.store().entry(client.database, key))));
             }
             return Reply.array(digests);
         });
         all.addSubcommand("debug", "object", -3, (client, arguments) -> {
-            Keyspace.Entry entry = server.store().entry(arguments.get(2));
+            Keyspace.Entry entry = server.store().entry(client.database, arguments.get(2));
             if (entry == null) {
                 throw new RedisError("ERR no such key");
             }

@@ -1,11 +1,20 @@
 package org.uitto.samples.redis.server;
 
-/** The counters shown by {@code INFO}. Confined to the {@link RedisServer}'s thread. */
+import java.util.List;
+import org.uitto.samples.redis.commands.Command;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.replica.KeyspaceStatistics;
+
+/** The counters shown by {@code INFO}, {@code SLOWLOG} and {@code LATENCY}. Confined to the {@link RedisServer}'s thread. */
 final class Statistics {
     long connections;
     long refusedConnections;
     long commands;
     final CallCounts calls = new CallCounts();
+    final KeyspaceStatistics keyspace = new KeyspaceStatistics();
+    final SlowLog slowLog = new SlowLog();
+    final LatencyMonitor latency = new LatencyMonitor();
     private long second;
     private long inThisSecond;
     private long inLastSecond;
@@ -15,6 +24,21 @@ final class Statistics {
         commands++;
         advanceTo(nowMillis / 1000);
         inThisSecond++;
+    }
+
+    /** Records a command that has completed, and its execution time. */
+    void executed(Client client, Command command, List<Bytes> arguments, Reply reply, long micros) {
+        calls.executed(command.name(), reply, micros);
+        slowLog.record(client, command, arguments, micros);
+        latency.record(command, micros);
+    }
+
+    /** Implements {@code CONFIG RESETSTAT}. */
+    void reset() {
+        calls.reset();
+        keyspace.reset();
+        commands = 0;
+        refusedConnections = 0;
     }
 
     private void advanceTo(long now) {

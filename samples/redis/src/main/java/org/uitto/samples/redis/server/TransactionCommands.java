@@ -4,20 +4,25 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.Command;
+import org.uitto.samples.redis.commands.DatabaseCommands;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.EncodedReplies;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.replica.Request;
+import org.uitto.samples.redis.types.DatabaseKey;
 
 /**
  * {@code MULTI} and related commands. A transaction is queued on this node until {@code EXEC}, then sent to the store
  * as one request, with the versions of its watched keys.
  */
 final class TransactionCommands {
+    static final String EXEC = "exec";
+
     private final RedisServer server;
 
     private TransactionCommands(RedisServer server) {
@@ -27,7 +32,7 @@ final class TransactionCommands {
     static void addTo(LocalCommands all, RedisServer server) {
         TransactionCommands transactions = new TransactionCommands(server);
         all.add("multi", 1, "noscript loading stale fast", transactions::begin);
-        all.add("exec", 1, "noscript loading stale", transactions::execute);
+        all.add(EXEC, 1, "noscript loading stale", transactions::execute);
         all.add("discard", 1, "noscript loading stale fast", (client, arguments) -> {
             if (client.transaction == null) {
                 throw new RedisError("ERR DISCARD without MULTI");
@@ -71,15 +76,47 @@ final class TransactionCommands {
         }
         List<List<Bytes>> commands = new ArrayList<>();
         boolean isReading = true;
+        int selected = client.database;
         for (List<Bytes> each : transaction.commands) {
             Command command = server.commands().of(each);
             commands.add(server.router().inTransaction(client, each));
             isReading &= command.has(Command.Flag.READONLY);
-            server.statistics().calls.executed(command.name(), Bytes.EMPTY);
+            server.statistics().calls.executed(command.name(), Reply.OK, 0);
+            if (command.name().equals(DatabaseCommands.SELECT)) {
+                selected = selectedBy(each).orElse(selected);
+            }
         }
         int group = server.store().slots().groupOf(transaction.slot);
-        server.requests().send(client, group, Request.Kind.TRANSACTION, commands, watched, isReading);
+        PendingRequest pending = server.requests()
+                .send(client, group, Request.Kind.TRANSACTION, commands, watched, isReading)
+                .countAs(server.commands().of(arguments), arguments);
+        if (selected != client.database) {
+            selectIfExecuted(pending, selected);
+        }
         return null;
+    }
+
+    /** Returns the database that a queued {@code SELECT} selects; empty if the store will reject it. */
+    private OptionalInt selectedBy(List<Bytes> command) {
+        try {
+            int database = DatabaseCommands.parse(command.get(1));
+            boolean isUsable = database == 0
+                    || (server.store().slots().groups() == 1 && server.store().isVersion3());
+            return isUsable ? OptionalInt.of(database) : OptionalInt.empty();
+        } catch (RedisError invalid) {
+            return OptionalInt.empty();
+        }
+    }
+
+    /** The client's next commands depend on whether the transaction is executed, so reading stalls until that is known. */
+    private static void selectIfExecuted(PendingRequest transaction, int database) {
+        transaction.client.stalledOn = transaction;
+        transaction.onReply = reply -> {
+            if (reply.at(0) == '*' && EncodedReplies.number(reply) > 0) {
+                transaction.client.database = database;
+            }
+            return new Reply.Encoded(reply);
+        };
     }
 
     private @Nullable Reply watch(Client client, List<Bytes> arguments) {
@@ -90,20 +127,24 @@ final class TransactionCommands {
         Slots slots = server.store().slots();
         int group = slots.groupOf(slots.common(client.watchedSlot(), Slots.of(keys.get(0))));
         // EXEC needs the result, so reading stalls until it arrives.
-        client.stalledOn = server.requests().send(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
+        PendingRequest pending =
+                server.requests().send(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
+        pending.onReply = versions -> watched(client, keys, versions);
+        client.stalledOn = pending;
         return null;
     }
 
     /** Records the versions of the watched keys, and returns the client's reply. */
-    static Reply watched(Client client, Request request, Bytes versions) {
+    private static Reply watched(Client client, List<Bytes> keys, Bytes versions) {
         if (EncodedReplies.isError(versions)) {
             return new Reply.Encoded(versions); // The store rejected the request.
         }
         List<Request.Watched> all = new ArrayList<>(client.watched);
-        Set<Bytes> known = new HashSet<>();
+        Set<DatabaseKey> known = new HashSet<>();
         all.forEach(each -> known.add(each.key()));
         ByteBuffer numbers = ByteBuffer.wrap(versions.shared());
-        for (Bytes key : request.commands().get(0)) {
+        for (Bytes name : keys) {
+            DatabaseKey key = new DatabaseKey(client.database, name);
             long version = numbers.getLong();
             if (known.add(key)) {
                 all.add(new Request.Watched(key, version));

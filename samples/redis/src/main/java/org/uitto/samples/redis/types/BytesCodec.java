@@ -4,7 +4,10 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.samples.redis.protocol.Bytes;
 
@@ -42,11 +45,25 @@ public final class BytesCodec {
         output.writeVarInt(0, true);
     }
 
-    public static void readEnd(Input input) {
-        for (int left = readCount(input); left > 0; left--) {
-            read(input);
-            read(input);
+    /** Ends a value with named extensions. A version that does not know a name skips it. */
+    public static void end(Output output, Map<String, Bytes> extensions) {
+        output.writeVarInt(extensions.size(), true);
+        if (!extensions.isEmpty()) {
+            new TreeMap<>(extensions).forEach((name, content) -> {
+                write(output, Bytes.of(name));
+                write(output, content);
+            });
         }
+    }
+
+    /** Reads the end of a value, and returns its extensions by name. */
+    public static Map<String, Bytes> readEnd(Input input) {
+        int count = readCount(input);
+        Map<String, Bytes> extensions = count == 0 ? Map.of() : new HashMap<>();
+        for (int i = 0; i < count; i++) {
+            extensions.put(read(input).toString(), read(input));
+        }
+        return extensions;
     }
 
     /** Reads a byte or element count, which cannot exceed the number of remaining bytes. */

@@ -1,8 +1,10 @@
 package org.uitto.samples.redis.types;
 
+import com.google.common.collect.MapMaker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.StringValue;
@@ -17,6 +19,10 @@ final class ChunkedString implements StringValue {
     private static final int GROUP_CHUNKS = 128;
     private static final int GROUP_BYTES = GROUP_CHUNKS * CHUNK_BYTES;
     private static final Bytes ZEROS = Bytes.wrap(new byte[CHUNK_BYTES]);
+
+    /** The joined contents that are still in use, by instance, so that the replies to a pipeline share one copy. */
+    private static final Map<ChunkedString, Bytes> JOINED =
+            new MapMaker().weakKeys().weakValues().makeMap();
 
     /** The chunks, in groups of {@link #GROUP_CHUNKS}. All but the last are full. */
     private final Bytes[][] groups;
@@ -101,6 +107,11 @@ final class ChunkedString implements StringValue {
             i += count;
         }
         return Bytes.wrap(bytes);
+    }
+
+    @Override
+    public Bytes whole() {
+        return JOINED.computeIfAbsent(this, string -> slice(0, length));
     }
 
     @Override

@@ -2,13 +2,11 @@ package org.uitto.samples.redis.types;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
@@ -23,8 +21,13 @@ public final class Keyspace implements KryoSerializable {
     /** The expiry time of a key that does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    private static final int OVERHEAD_BYTES = 48;
-    private static final int DEADLINE_BYTES = 16;
+    /** The number of databases. */
+    public static final int DATABASES = 16;
+
+    /** The extension that holds the number of databases in a snapshot. Those after the first follow the extensions. */
+    private static final String DATABASE_COUNT = "databases";
+
+    private static final String SCRIPTS = "scripts";
 
     /** The size of an empty keyspace. */
     private static final int EMPTY_BYTES = 64;
@@ -37,54 +40,38 @@ public final class Keyspace implements KryoSerializable {
      */
     public record Entry(Value value, long expiresAtMillis, long version) {}
 
-    private record Deadline(long atMillis, Bytes key) {
-        static final Comparator<Deadline> ORDER =
-                Comparator.comparingLong(Deadline::atMillis).thenComparing(Deadline::key, Bytes.BY_HASH);
-    }
-
     /**
      * The state other than the keys.
      *
      * @param timeMillis the replicated time of the last event; it never decreases
      * @param settings the values set by clients; the others have their {@link ReplicatedConfig#defaultValue()}
      */
-    private record Metadata(long timeMillis, PubSubBacklog backlog, Map<ReplicatedConfig, Long> settings) {}
+    private record Metadata(
+            long timeMillis, PubSubBacklog backlog, Map<ReplicatedConfig, Long> settings, ScriptCache scripts) {}
 
-    public static final Keyspace EMPTY = new Keyspace(
-            HashTrie.empty(),
-            OrderStatisticTree.empty(Deadline.ORDER),
-            0,
-            EMPTY_BYTES,
-            new Metadata(0, PubSubBacklog.EMPTY, Map.of()));
+    public static final Keyspace EMPTY =
+            new Keyspace(new Database[0], 0, new Metadata(0, PubSubBacklog.EMPTY, Map.of(), ScriptCache.EMPTY));
 
-    private final HashTrie<Entry> entries;
-    private final OrderStatisticTree<Deadline, Boolean> deadlines;
+    /** The databases up to the last that has keys. Never modified. */
+    private final Database[] databases;
+
     private final long changes;
-    private final long bytes;
     private final Metadata metadata;
 
-    private Keyspace(
-            HashTrie<Entry> entries,
-            OrderStatisticTree<Deadline, Boolean> deadlines,
-            long changes,
-            long bytes,
-            Metadata metadata) {
-        this.entries = entries;
-        this.deadlines = deadlines;
+    private Keyspace(Database[] databases, long changes, Metadata metadata) {
+        this.databases = databases;
         this.changes = changes;
-        this.bytes = bytes;
         this.metadata = metadata;
     }
 
-    /** Returns all entries, including expired ones that are not yet removed, ordered by {@link Bytes#BY_HASH}. */
-    public HashTrie<Entry> entries() {
-        return entries;
+    /** Returns the database with this number, from 0 to 15. */
+    public Database database(int number) {
+        return number < databases.length ? databases[number] : Database.EMPTY;
     }
 
-    /** Returns the entry of {@code key}, or null if it is missing or expired at {@code nowMillis}. */
-    public @Nullable Entry entry(Bytes key, long nowMillis) {
-        Entry entry = entries.get(key);
-        return entry == null || entry.expiresAtMillis <= nowMillis ? null : entry;
+    /** Returns whether no database has a key, not even an expired one. */
+    public boolean isEmpty() {
+        return databases.length == 0;
     }
 
     /** Returns the total number of key changes. */
@@ -97,6 +84,10 @@ public final class Keyspace implements KryoSerializable {
      * field or member, which limits the number of small ones.
      */
     public long bytes() {
+        long bytes = EMPTY_BYTES;
+        for (Database each : databases) {
+            bytes += each.bytes();
+        }
         return bytes;
     }
 
@@ -108,7 +99,7 @@ public final class Keyspace implements KryoSerializable {
 
     /** Returns the number of keys with an expiry. */
     public int expiring() {
-        return deadlines.size();
+        return Arrays.stream(databases).mapToInt(Database::expiring).sum();
     }
 
     /** The replicated time of the last event. */
@@ -118,74 +109,51 @@ public final class Keyspace implements KryoSerializable {
 
     /** When the next key expires, or {@link #NEVER}. */
     public long nextDeadlineMillis() {
-        return deadlines.isEmpty() ? NEVER : deadlines.at(0).getKey().atMillis();
-    }
-
-    /** Returns up to {@code max} keys that have expired at {@code nowMillis}, earliest first. */
-    public List<Bytes> expired(long nowMillis, int max) {
-        List<Bytes> expired = new ArrayList<>();
-        for (Map.Entry<Deadline, Boolean> each : deadlines) {
-            if (each.getKey().atMillis() > nowMillis || expired.size() == max) {
-                break;
-            }
-            expired.add(each.getKey().key());
+        long next = NEVER;
+        for (Database each : databases) {
+            next = Math.min(next, each.nextDeadlineMillis());
         }
-        return expired;
+        return next;
     }
 
-    public Keyspace with(Bytes key, Value value, long expiresAtMillis) {
-        return with(key, new Entry(value, expiresAtMillis, changes + 1));
+    public Keyspace with(int database, Bytes key, Value value, long expiresAtMillis) {
+        return with(database, database(database).with(key, new Entry(value, expiresAtMillis, changes + 1)));
     }
 
-    private Keyspace with(Bytes key, Entry entry) {
-        Entry before = entries.get(key);
-        OrderStatisticTree<Deadline, Boolean> nextDeadlines = deadlines;
-        if (before == null || before.expiresAtMillis != entry.expiresAtMillis) {
-            nextDeadlines = withoutDeadline(key, before);
-            if (entry.expiresAtMillis != NEVER) {
-                nextDeadlines = nextDeadlines.plus(new Deadline(entry.expiresAtMillis, key), true);
-            }
+    @SuppressWarnings("ReferenceEquality") // A changed database is a different instance.
+    public Keyspace without(int database, Bytes key) {
+        Database after = database(database).without(key);
+        return after == database(database) ? this : with(database, after);
+    }
+
+    private Keyspace with(int number, Database database) {
+        Database[] next = Arrays.copyOf(databases, Math.max(databases.length, number + 1));
+        Arrays.fill(next, databases.length, next.length, Database.EMPTY);
+        next[number] = database;
+        int used = next.length;
+        while (used > 0 && next[used - 1].entries().isEmpty()) {
+            used--;
         }
-        return new Keyspace(
-                entries.plus(key, entry),
-                nextDeadlines,
-                changes + 1,
-                bytes + bytesOf(key, entry) - (before == null ? 0 : bytesOf(key, before)),
-                metadata);
-    }
-
-    public Keyspace without(Bytes key) {
-        Entry before = entries.get(key);
-        return before == null
-                ? this
-                : new Keyspace(
-                        entries.minus(key),
-                        withoutDeadline(key, before),
-                        changes + 1,
-                        bytes - bytesOf(key, before),
-                        metadata);
-    }
-
-    private OrderStatisticTree<Deadline, Boolean> withoutDeadline(Bytes key, @Nullable Entry entry) {
-        return entry == null || entry.expiresAtMillis == NEVER
-                ? deadlines
-                : deadlines.minus(new Deadline(entry.expiresAtMillis, key));
-    }
-
-    private static long bytesOf(Bytes key, Entry entry) {
-        return key.length()
-                + entry.value.bytes()
-                + OVERHEAD_BYTES
-                + (entry.expiresAtMillis == NEVER ? 0 : DEADLINE_BYTES);
+        return new Keyspace(used == next.length ? next : Arrays.copyOf(next, used), changes + 1, metadata);
     }
 
     /** Returns this keyspace without any keys. */
     public Keyspace cleared() {
-        return new Keyspace(EMPTY.entries, EMPTY.deadlines, changes + 1, EMPTY_BYTES, metadata);
+        return new Keyspace(EMPTY.databases, changes + 1, metadata);
+    }
+
+    /** Returns this keyspace without the keys of one database. */
+    public Keyspace cleared(int database) {
+        return with(database, Database.EMPTY);
+    }
+
+    /** Returns this keyspace with the keys of two databases exchanged. */
+    public Keyspace swapped(int one, int other) {
+        return with(one, database(other)).with(other, database(one));
     }
 
     public Keyspace at(long timeMillis) {
-        return with(new Metadata(timeMillis, metadata.backlog, metadata.settings));
+        return with(new Metadata(timeMillis, metadata.backlog, metadata.settings, metadata.scripts));
     }
 
     public PubSubBacklog backlog() {
@@ -193,22 +161,36 @@ public final class Keyspace implements KryoSerializable {
     }
 
     public Keyspace with(PubSubBacklog backlog) {
-        return with(new Metadata(metadata.timeMillis, backlog, metadata.settings));
+        return with(new Metadata(metadata.timeMillis, backlog, metadata.settings, metadata.scripts));
     }
 
     public Map<ReplicatedConfig, Long> settings() {
         return metadata.settings;
     }
 
+    /** Returns the value of {@code setting} that is in effect. */
+    public long setting(ReplicatedConfig setting) {
+        Long value = metadata.settings.get(setting);
+        return value == null ? setting.defaultValue() : value;
+    }
+
     public Keyspace with(ReplicatedConfig setting, long value) {
         Map<ReplicatedConfig, Long> settings = new EnumMap<>(ReplicatedConfig.class);
         settings.putAll(metadata.settings);
         settings.put(setting, value);
-        return with(new Metadata(metadata.timeMillis, metadata.backlog, settings));
+        return with(new Metadata(metadata.timeMillis, metadata.backlog, settings, metadata.scripts));
+    }
+
+    public ScriptCache scripts() {
+        return metadata.scripts;
+    }
+
+    public Keyspace with(ScriptCache scripts) {
+        return with(new Metadata(metadata.timeMillis, metadata.backlog, metadata.settings, scripts));
     }
 
     private Keyspace with(Metadata next) {
-        return new Keyspace(entries, deadlines, changes, bytes, next);
+        return new Keyspace(databases, changes, next);
     }
 
     public void write(Output output) {
@@ -216,64 +198,50 @@ public final class Keyspace implements KryoSerializable {
         output.writeVarLong(metadata.timeMillis, true);
         metadata.backlog.write(output);
         ReplicatedConfig.write(output, metadata.settings);
-        output.writeVarInt(entries.size(), true);
-        for (Map.Entry<Bytes, Entry> each : entries) {
-            Entry entry = each.getValue();
-            BytesCodec.write(output, each.getKey());
-            output.writeVarLong(entry.expiresAtMillis == NEVER ? 0 : entry.expiresAtMillis, true);
-            output.writeVarLong(entry.version, true);
-            output.writeByte(entry.value.kind().id());
-            entry.value.kind().write(output, entry.value);
+        database(0).write(output);
+        Map<String, Bytes> extensions = new HashMap<>();
+        if (databases.length > 1) {
+            extensions.put(DATABASE_COUNT, Bytes.wrap(new byte[] {(byte) databases.length}));
         }
-        BytesCodec.end(output);
+        metadata.scripts.write().ifPresent(scripts -> extensions.put(SCRIPTS, scripts));
+        BytesCodec.end(output, extensions);
+        for (int i = 1; i < databases.length; i++) {
+            databases[i].write(output);
+        }
     }
 
     public static Keyspace read(Input input) {
         long changes = input.readVarLong(true);
-        Metadata metadata =
-                new Metadata(input.readVarLong(true), PubSubBacklog.read(input), ReplicatedConfig.read(input));
-        HashTrie<Entry> entries = HashTrie.empty();
-        TreeMap<Deadline, Boolean> deadlines = new TreeMap<>(Deadline.ORDER);
-        long bytes = EMPTY_BYTES;
-        for (int left = BytesCodec.readCount(input); left > 0; left--) {
-            Bytes key = BytesCodec.read(input);
-            long expiresAt = input.readVarLong(true);
-            long version = input.readVarLong(true);
-            Entry entry =
-                    new Entry(RedisType.of(input.readByte()).read(input), expiresAt == 0 ? NEVER : expiresAt, version);
-            entries = entries.plus(key, entry);
-            bytes += bytesOf(key, entry);
-            if (expiresAt != 0) {
-                deadlines.put(new Deadline(expiresAt, key), true);
-            }
-        }
-        BytesCodec.readEnd(input);
+        long timeMillis = input.readVarLong(true);
+        PubSubBacklog backlog = PubSubBacklog.read(input);
+        Map<ReplicatedConfig, Long> settings = ReplicatedConfig.read(input);
+        Database first = Database.read(input);
+        Map<String, Bytes> extensions = BytesCodec.readEnd(input);
+        Bytes count = extensions.get(DATABASE_COUNT);
+        Database[] databases =
+                new Database[count != null ? count.at(0) : first.entries().isEmpty() ? 0 : 1];
+        Arrays.setAll(databases, number -> number == 0 ? first : Database.read(input));
+        Bytes scripts = extensions.get(SCRIPTS);
         return new Keyspace(
-                entries,
-                OrderStatisticTree.ofSorted(Deadline.ORDER, List.copyOf(deadlines.entrySet())),
+                databases,
                 changes,
-                bytes,
-                metadata);
+                new Metadata(
+                        timeMillis,
+                        backlog,
+                        settings,
+                        scripts == null ? ScriptCache.EMPTY : ScriptCache.read(scripts)));
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        if (!(other instanceof Keyspace keyspace)
-                || changes != keyspace.changes
-                || !metadata.equals(keyspace.metadata)
-                || entries.size() != keyspace.entries.size()) {
-            return false;
-        }
-        for (Map.Entry<Bytes, Entry> each : entries) {
-            if (!each.getValue().equals(keyspace.entries.get(each.getKey()))) {
-                return false;
-            }
-        }
-        return true;
+        return other instanceof Keyspace keyspace
+                && changes == keyspace.changes
+                && metadata.equals(keyspace.metadata)
+                && Arrays.equals(databases, keyspace.databases);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(changes, metadata, entries.size());
+        return Objects.hash(changes, metadata, Arrays.hashCode(databases));
     }
 }

@@ -24,12 +24,18 @@ public record PubSubBacklog(long count, TreePVector<Message> latest, long bytes)
     static final PubSubBacklog EMPTY = new PubSubBacklog(0, TreePVector.empty(), 0);
 
     private static final int MAX_MESSAGES = 10_000;
+
+    /** With keyspace notifications, one batch of commands can publish tens of thousands of messages. */
+    private static final int MAX_MESSAGES_WITH_NOTIFICATIONS = 100_000;
+
     private static final long MAX_BYTES = 16 * 1024 * 1024;
 
-    public PubSubBacklog plus(Message message) {
+    /** Adds a message and drops the oldest ones above the limits, which are higher while keyspace notifications are enabled. */
+    public PubSubBacklog plus(Message message, boolean hasNotifications) {
+        int maxMessages = hasNotifications ? MAX_MESSAGES_WITH_NOTIFICATIONS : MAX_MESSAGES;
         TreePVector<Message> next = latest;
         long nextBytes = bytes + message.bytes();
-        while (!next.isEmpty() && (next.size() >= MAX_MESSAGES || nextBytes > MAX_BYTES)) {
+        while (!next.isEmpty() && (next.size() >= maxMessages || nextBytes > MAX_BYTES)) {
             nextBytes -= next.get(0).bytes();
             next = next.minus(0);
         }
@@ -56,7 +62,7 @@ public record PubSubBacklog(long count, TreePVector<Message> latest, long bytes)
         int size = BytesCodec.readCount(input);
         PubSubBacklog backlog = new PubSubBacklog(count - size, TreePVector.empty(), 0);
         for (int i = 0; i < size; i++) {
-            backlog = backlog.plus(new Message(BytesCodec.read(input), BytesCodec.read(input)));
+            backlog = backlog.plus(new Message(BytesCodec.read(input), BytesCodec.read(input)), true);
         }
         return backlog;
     }

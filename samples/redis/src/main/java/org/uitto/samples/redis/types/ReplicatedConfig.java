@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 
 /**
- * The memory limit and the encoding thresholds. Command results depend on them, so they are part of the
+ * The memory limit, the keyspace notifications and the encoding thresholds. Command results depend on them, so they are part of the
  * {@link Keyspace}, and {@code CONFIG SET} changes them on all replicas.
  */
 public enum ReplicatedConfig {
@@ -19,6 +19,8 @@ public enum ReplicatedConfig {
     HASH_MAX_LISTPACK_VALUE(64),
     /** The memory limit, if lower than the nodes' own setting; 0 to use that setting. */
     MAXMEMORY(0),
+    /** The enabled keyspace notifications, one bit for each of Redis' flags. Needs protocol version 3. */
+    NOTIFY_KEYSPACE_EVENTS(0),
     STREAM_NODE_MAX_BYTES(4096),
     STREAM_NODE_MAX_ENTRIES(100),
     ZSET_MAX_LISTPACK_ENTRIES(128),

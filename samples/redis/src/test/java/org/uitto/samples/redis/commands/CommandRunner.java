@@ -48,6 +48,7 @@ public final class CommandRunner {
             } else {
                 reply = Optional.of(answer);
             }
+            database = context.database();
             end(context);
             return this;
         }
@@ -59,13 +60,16 @@ public final class CommandRunner {
     private Keyspace follower = Keyspace.EMPTY;
     private long timeMillis = 1_700_000_000_000L;
     private long seed = 1;
+    private int database;
 
     private static List<Bytes> bytes(String... command) {
         return Arrays.stream(command).map(Bytes::of).toList();
     }
 
     private ExecutionContext begin() {
-        return new ExecutionContext(commands, state, timeMillis, seed++);
+        ExecutionContext context = new ExecutionContext(commands, state, timeMillis, seed++);
+        context.select(database);
+        return context;
     }
 
     /** A command is routed by the keys that it declares, so it must give the same result without any other key. */
@@ -83,12 +87,15 @@ public final class CommandRunner {
             return;
         }
         Keyspace few = state;
-        for (Map.Entry<Bytes, Keyspace.Entry> each : state.entries()) {
-            few = keys.contains(each.getKey()) ? few : few.without(each.getKey());
+        for (Map.Entry<Bytes, Keyspace.Entry> each : state.database(database).entries()) {
+            few = keys.contains(each.getKey()) ? few : few.without(database, each.getKey());
         }
         ExecutionContext alone = new ExecutionContext(commands, few, timeMillis, seed - 1);
+        alone.select(database);
         assertEquals(answer, alone.run(arguments), () -> arguments + " needs other keys than " + keys);
-        assertTrue(keys.containsAll(alone.takeTouched()), () -> arguments + " changes other keys than " + keys);
+        assertTrue(
+                alone.takeTouched().stream().allMatch(each -> keys.contains(each.key())),
+                () -> arguments + " changes other keys than " + keys);
     }
 
     private void end(ExecutionContext context) {
@@ -163,6 +170,10 @@ public final class CommandRunner {
         return new Client();
     }
 
+    Keyspace state() {
+        return state;
+    }
+
     CommandRunner advance(long millis) {
         timeMillis += millis;
         return this;
@@ -170,7 +181,7 @@ public final class CommandRunner {
 
     /** Checks that each value survives a round trip through the snapshot format. */
     public void checkSnapshot() {
-        state.entries().forEach(each -> {
+        state.database(database).entries().forEach(each -> {
             Value value = each.getValue().value();
             Output output = new Output(64, -1);
             value.kind().write(output, value);

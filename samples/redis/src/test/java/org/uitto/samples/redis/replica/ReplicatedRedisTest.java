@@ -1,26 +1,47 @@
 package org.uitto.samples.redis.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.replicated.Rehearsal;
+import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyWriter;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Execute;
+import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
 
 class ReplicatedRedisTest {
-    private static final RequestResult ELSEWHERE = new RequestResult(Bytes.EMPTY, RequestResult.LEADER_ONLY);
+    private static final RequestResult ELSEWHERE = new RequestResult(null, RequestResult.NOT_QUEUED, null, 0);
 
-    private final ReplicatedRedis behavior = new ReplicatedRedis(
-            "a", state -> state.bytes() > 1_000_000, least -> Math.max(least, 1), new NoOpListener());
+    private final ReplicatedRedis behavior = newBehavior();
     private final Rehearsal<ReplicatedRedis.Task, CommandsExecuted, Keyspace> store = Rehearsal.of(behavior);
+
+    private static ReplicatedRedis newBehavior() {
+        return new ReplicatedRedis(
+                new ReplicaSetup(
+                        "a",
+                        CommandTable.ofKeyspace(),
+                        false,
+                        state -> state.bytes() > 1_000_000,
+                        least -> Math.max(least, 1),
+                        new KeyspaceStatistics()),
+                new NoOpListener());
+    }
 
     private static final class NoOpListener implements ReplicatedRedis.Listener {
         @Override
@@ -30,10 +51,96 @@ class ReplicatedRedisTest {
         public void committed(Keyspace state) {}
 
         @Override
-        public void served(Map<Long, Bytes> replies) {}
+        public void served(Map<Long, Reply> replies) {}
 
         @Override
         public void leadershipLost(long term, List<Long> waiting, List<Long> unknown) {}
+    }
+
+    /** The state after the requests of {@link #execute}. */
+    private Keyspace latest = Keyspace.EMPTY;
+
+    /** Executes a request, and checks that a follower computes the same state from the serialized event. */
+    private Bytes execute(Request request) {
+        var outcome = store.handle(latest, new Execute("b", List.of(request), Rehearsal.asker()));
+        for (CommandsExecuted event : outcome.events()) {
+            Output output = new Output(64, -1);
+            CommandsExecuted.write(output, event);
+            assertEquals(
+                    outcome.state(),
+                    CommandsExecuted.read(new Input(output.toBytes())).applyTo(latest, CommandTable.ofKeyspace()));
+        }
+        latest = outcome.state();
+        return replyOf(((Answers) outcome.reply()).answers().get(0));
+    }
+
+    /** Executes commands that are separated by semicolons as a transaction, and returns the reply. */
+    private String execute(String commands) {
+        List<List<Bytes>> all = Arrays.stream(commands.split("; "))
+                .map(command -> Arrays.stream(command.split(" ")).map(Bytes::of).toList())
+                .toList();
+        return execute(new Request(1, false, 0, Request.Kind.TRANSACTION, all, List.of(), false))
+                .toString()
+                .replace("\r\n", " ")
+                .trim();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DBSIZE                         | LPUSH key job; RPOPLPUSH key doing           | false
+            DBSIZE                         | SET key 1; FLUSHALL                          | false
+            DBSIZE                         | SET other 1; DEL other; FLUSHALL             | true
+            DBSIZE                         | SELECT 1; SET key 1; DEL key                 | true
+            SELECT 1; SET key 1            | SWAPDB 0 1; DEL key                          | false
+            SET key 1                      | SELECT 1; SET key 1; SWAPDB 0 1              | false
+            XGROUP CREATE key g 0 MKSTREAM | XADD key 1 a b; XREADGROUP GROUP g w STREAMS key > | false
+            XADD key 1 a b                 | XGROUP CREATE key g 0; XREADGROUP GROUP g w STREAMS key >; XACK key g 1 | true
+            """)
+    void watchDetectsTheSameWritesAsInRedis(String before, String between, boolean isExecuted) {
+        execute(before);
+        Request transaction = transactionWatching(latest);
+        execute(between);
+
+        assertEquals(isExecuted ? "*0\r\n" : "*-1\r\n", execute(transaction).toString());
+    }
+
+    @Test
+    void aNewLeaderAbortsATransactionWhoseMissingKeyMayHaveExisted() {
+        Request transaction = transactionWatching(latest);
+        execute("SET key 1; DEL key");
+        ReplicatedRedis next = newBehavior();
+
+        Object reply = Rehearsal.of(next)
+                .handle(latest, new Execute("b", List.of(transaction), Rehearsal.asker()))
+                .reply();
+
+        assertEquals("*-1\r\n", replyOf(((Answers) reply).answers().get(0)).toString());
+    }
+
+    @Test
+    void refusesNewFormatsBeforeTheUpgrade() {
+        behavior.useProtocolVersion(() -> 2);
+        execute("SET key 1");
+
+        for (String command : List.of(
+                "SELECT 1", "MOVE key 1", "COPY key key DB 1", "SWAPDB 0 1", "CONFIG SET notify-keyspace-events KA")) {
+            assertTrue(execute(command).contains("need protocol version 3"), command);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, $4 -inf", "3, $1 0"})
+    void anIntersectionOfInfinityTimesZeroIsReplayedAsItWasExecuted(int version, String score) {
+        behavior.useProtocolVersion(() -> version);
+
+        String replies = execute("ZADD rank inf m; ZINTERSTORE both 2 rank rank WEIGHTS -1 0; ZSCORE both m");
+
+        assertEquals("*3 :1 :1 " + score, replies);
+    }
+
+    @Test
+    void aMoveThatCannotBlockReturnsANullString() {
+        assertEquals("*2 $-1 *-1", execute("BLMOVE todo doing LEFT LEFT 1; BLPOP todo 1"));
     }
 
     private RequestResult ask(String node, Request request) {
@@ -45,6 +152,10 @@ class ReplicatedRedisTest {
         return ((Answers) store.handle(state, execute).reply()).answers().get(0);
     }
 
+    private static Bytes replyOf(RequestResult result) {
+        return ReplyWriter.write(Objects.requireNonNull(result.reply()), false);
+    }
+
     private Keyspace withKey(String value) {
         Request set = Request.command(1, false, List.of(Bytes.of("SET"), Bytes.of("key"), Bytes.of(value)));
         return store.handle(Keyspace.EMPTY, new Execute("a", List.of(set), Rehearsal.asker()))
@@ -54,10 +165,11 @@ class ReplicatedRedisTest {
     private Request transactionWatching(Keyspace state) {
         Bytes key = Bytes.of("key");
         RequestResult versions =
-                ask(state, "a", new Request(2, false, Request.Kind.WATCH, List.of(List.of(key)), List.of()));
+                ask(state, "a", new Request(2, false, 0, Request.Kind.WATCH, List.of(List.of(key)), List.of(), false));
         Request.Watched watched = new Request.Watched(
-                key, ByteBuffer.wrap(versions.reply().shared()).getLong());
-        return new Request(3, false, Request.Kind.TRANSACTION, List.of(), List.of(watched));
+                new DatabaseKey(0, key),
+                ByteBuffer.wrap(replyOf(versions).shared()).getLong());
+        return new Request(3, false, 0, Request.Kind.TRANSACTION, List.of(), List.of(watched), false);
     }
 
     @Test
@@ -67,10 +179,10 @@ class ReplicatedRedisTest {
 
         behavior.onLineage(new Lineage(List.of(new Lineage.History(7, new LogPosition(2_000, 5), 1, 2_000))));
 
-        assertEquals("*-1\r\n", ask(recovered, "a", old).reply().toString());
+        assertEquals("*-1\r\n", replyOf(ask(recovered, "a", old)).toString());
         assertEquals(
                 "*0\r\n",
-                ask(recovered, "a", transactionWatching(recovered)).reply().toString());
+                replyOf(ask(recovered, "a", transactionWatching(recovered))).toString());
     }
 
     @Test
@@ -81,7 +193,7 @@ class ReplicatedRedisTest {
 
         assertEquals(ELSEWHERE, ask("b", Request.cancel(1, false)));
 
-        assertEquals("*-1\r\n", ask("a", Request.cancel(1, false)).reply().toString());
+        assertEquals("*-1\r\n", replyOf(ask("a", Request.cancel(1, false))).toString());
         assertEquals(ELSEWHERE, ask("a", Request.cancel(1, false)));
     }
 }

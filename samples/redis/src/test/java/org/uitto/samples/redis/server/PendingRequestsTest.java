@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,7 +52,8 @@ class PendingRequestsTest {
     /** Starts a server that is not notified of leader changes. */
     @BeforeEach
     void start(@TempDir Path data) {
-        Config settings = ServingNode.singleNodeConfig(data, "redis");
+        Config settings = ConfigFactory.parseString("uitto-redis.cluster = on")
+                .withFallback(ServingNode.singleNodeConfig(data, "redis"));
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), LoopbackPorts.one());
         uri = URI.create("redis://" + ServiceSettings.contact(address));
         system = ActorSystems.start(settings, Behaviors.empty());
@@ -75,7 +77,7 @@ class PendingRequestsTest {
 
     /** Returns a client without a real connection. */
     static Client client() {
-        return new Client(0, new EmbeddedChannel(), 1024, 0);
+        return new Client(0, new EmbeddedChannel(), 1024, 0, client -> {});
     }
 
     private CompletableFuture<Object> ask(Protocol.Command command, String... arguments) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -134,7 +135,7 @@ class ServerCommandsTest {
         ask("CLIENT KILL ID 0");
         ask("SET a");
 
-        String calls = client.info("commandstats").replace("usec=0,usec_per_call=0.00,", "");
+        String calls = client.info("commandstats").replaceAll("usec=\\d+,usec_per_call=[\\d.]+,", "");
         assertTrue(calls.contains("cmdstat_exec:calls=1,rejected_calls=0,failed_calls=0"), calls);
         assertTrue(calls.contains("cmdstat_set:calls=1,rejected_calls=1,failed_calls=0"), calls);
         assertTrue(calls.contains("cmdstat_client|kill:calls=1,rejected_calls=0,failed_calls=1"), calls);
@@ -145,5 +146,60 @@ class ServerCommandsTest {
     void supportsBgsaveAndLastsave() {
         assertEquals("Background saving started", ask("BGSAVE"));
         assertTrue((long) ask("LASTSAVE") > 1_700_000_000);
+    }
+
+    @Test
+    void countsHitsMissesAndExpiredKeys() throws InterruptedException {
+        ask("FLUSHALL");
+        ask("CONFIG RESETSTAT");
+        ask("MSET a 1 b 2");
+        ask("MGET a b c");
+        ask("PEXPIRE a 1");
+        while (client.dbSize() > 1) {
+            TimeUnit.MILLISECONDS.sleep(5);
+        }
+
+        assertEquals(
+                List.of("expired_keys:1", "keyspace_hits:2", "keyspace_misses:1"),
+                client.info("stats")
+                        .lines()
+                        .filter(line -> line.matches("(expired|keyspace)_.*"))
+                        .toList());
+    }
+
+    @Test
+    void logsSlowCommandsWithoutPasswords() {
+        ask("CLIENT SETNAME reporter");
+        ask("CONFIG SET slowlog-log-slower-than 0 slowlog-max-len 2");
+        ask("AUTH default secret");
+        ask("SET slow " + "x".repeat(130));
+        ask("CONFIG SET slowlog-log-slower-than -1");
+
+        client.clientSetname("");
+        var entries = client.slowlogGet();
+
+        assertEquals(
+                List.of(
+                        List.of("SET", "slow", "x".repeat(128) + "... (2 more bytes)"),
+                        List.of("AUTH", "(redacted)", "(redacted)")),
+                entries.stream().map(entry -> entry.getArgs()).toList());
+        assertEquals("reporter", entries.get(0).getClientName());
+        assertEquals("OK", ask("SLOWLOG RESET"));
+        assertEquals(0L, ask("SLOWLOG LEN"));
+    }
+
+    @Test
+    void recordsLatencySpikes() {
+        ask("CONFIG RESETSTAT");
+        ask("MSET one " + "ab".repeat(1000) + " other " + "ba".repeat(1000));
+        ask("CONFIG SET latency-monitor-threshold 1");
+        ask("LCS one other LEN");
+        ask("CONFIG SET latency-monitor-threshold 0");
+
+        assertTrue(client.latencyLatest().containsKey("command"));
+        assertTrue(
+                ask("LATENCY HISTOGRAM lcs").toString().matches("\\[lcs, \\[calls, 1, histogram_usec, \\[\\d+, 1]]]"));
+        assertEquals(1L, ask("LATENCY RESET command"));
+        assertEquals(List.of(), ask("LATENCY HISTORY command"));
     }
 }

@@ -59,6 +59,8 @@
     <jetcd.version>0.8.7</jetcd.version>
     <vertx-grpc.version>5.1.2</vertx-grpc.version>
     <jedis.version>8.0.2</jedis.version>
+    <luaj.version>3.0.1</luaj.version>
+    <redisson.version>4.8.0</redisson.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <protobuf.version>3.25.9</protobuf.version>
     <guava.version>33.6.0-jre</guava.version>

@@ -105,7 +105,8 @@ public record Command(String name, int arity, Set<Flag> flags, int firstKey, int
                     .toList();
         }
         boolean hasStreams = name.startsWith("xread");
-        int at = has(Flag.BLOCKING) && !hasStreams ? 2 : lastKey + 1; // The timeout comes first.
+        boolean hasTimeoutOrScript = (has(Flag.BLOCKING) && !hasStreams) || name.startsWith("eval");
+        int at = hasTimeoutOrScript ? 2 : lastKey + 1;
         while (hasStreams && at < arguments.size() && !arguments.get(at).is("STREAMS")) {
             Bytes option = arguments.get(at);
             at += option.is("GROUP") ? 3 : option.is("COUNT") || option.is("BLOCK") ? 2 : 1;

@@ -57,7 +57,7 @@ public final class CommandTable {
     }
 
     /** Adds a container command, initially with only its {@code HELP} subcommand. */
-    void addContainer(String name, String flags, int key) {
+    public void addContainer(String name, String flags, int key) {
         Command.Body help = call -> help(name);
         add(name, -2, flags, key, key, key == 0 ? 0 : 1, help);
         addSubcommand(name, "help", 2, help);

@@ -12,6 +12,7 @@ import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.ReplicatedConfig;
+import org.uitto.samples.redis.types.ScriptCache;
 
 /** Internal commands that nodes send to the store, so that they are ordered with the commands on keys. */
 public final class InternalCommands {
@@ -23,6 +24,11 @@ public final class InternalCommands {
     private static final Bytes SET = Bytes.of(PREFIX + "config");
     private static final Bytes FIXED_REPLY = Bytes.of(PREFIX + "answer");
     private static final Bytes GROUPS = Bytes.of(PREFIX + "groups");
+
+    private static final Bytes SCRIPT = Bytes.of(PREFIX + "script");
+
+    /** Empties the script cache. */
+    public static final List<Bytes> FLUSH_SCRIPTS = List.of(SCRIPT, Bytes.of("FLUSH"));
 
     /** Removes expired keys. */
     public static final List<Bytes> EXPIRE = List.of(Bytes.of(PREFIX + "expire"));
@@ -39,6 +45,35 @@ public final class InternalCommands {
         all.add(EXPIRE.get(0).toString(), 1, "write", 0, 0, 0, InternalCommands::removeExpired);
         all.add(FIXED_REPLY.toString(), 2, "noscript", 0, 0, 0, call -> new Reply.Encoded(call.arg(1)));
         all.add(GROUPS.toString(), 2, "write", 0, 0, 0, InternalCommands::groups);
+        all.add(SCRIPT.toString(), -2, "noscript", 0, 0, 0, InternalCommands::changeScripts);
+    }
+
+    /** Builds the command that caches the script of a {@code SCRIPT LOAD}. */
+    public static List<Bytes> loadScript(Bytes source) {
+        return List.of(SCRIPT, Bytes.of("LOAD"), source);
+    }
+
+    /** Builds the command that caches the script of an {@code EVAL}. */
+    public static List<Bytes> cacheScript(Bytes source) {
+        return List.of(SCRIPT, Bytes.of("EVAL"), source);
+    }
+
+    /** Returns whether a command changes only the script cache. Release 0.2 does not know such commands. */
+    public static boolean changesScripts(List<Bytes> arguments) {
+        return arguments.get(0).equals(SCRIPT);
+    }
+
+    private static Reply changeScripts(CommandInvocation call) {
+        ScriptCache scripts = call.context().isVersion3()
+                ? call.keyspace().scripts().durable()
+                : call.keyspace().scripts();
+        if (call.is(1, "FLUSH")) {
+            call.context().set(scripts.cleared());
+        } else {
+            call.context()
+                    .set(call.is(1, "LOAD") ? scripts.plusLoaded(call.arg(2)) : scripts.plusEvaluated(call.arg(2)));
+        }
+        return Reply.OK;
     }
 
     private static Reply removeExpired(CommandInvocation call) {

@@ -13,6 +13,7 @@ import org.uitto.replicated.Immutable;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.commands.Environment;
 import org.uitto.samples.redis.commands.ExecutionContext;
+import org.uitto.samples.redis.commands.InternalCommands;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.types.BytesCodec;
 import org.uitto.samples.redis.types.Keyspace;
@@ -29,6 +30,9 @@ public final class CommandsExecuted implements KryoSerializable {
 
     /** The extension with the database of each change, unless all are in database 0. */
     private static final String DATABASES = "db";
+
+    /** The extension with the changes of the script cache. Release 0.2 skips it, and they are independent of the other changes. */
+    private static final String SCRIPTS = "scripts";
 
     private static final Environment BEFORE_VERSION_3 = new Environment() {
         @Override
@@ -78,16 +82,30 @@ public final class CommandsExecuted implements KryoSerializable {
     public static void write(Output output, CommandsExecuted event) {
         output.writeVarLong(event.timeMillis, true);
         output.writeLong(event.seed);
-        output.writeVarInt(event.changes.size(), true);
-        for (ExecutionContext.Change change : event.changes) {
+        List<ExecutionContext.Change> changes = new ArrayList<>(event.changes.size());
+        List<ExecutionContext.Change> scriptChanges = new ArrayList<>();
+        event.changes.forEach(
+                change -> (InternalCommands.changesScripts(change.arguments()) ? scriptChanges : changes).add(change));
+        writeChanges(output, changes);
+        BytesCodec.end(output, event.extensions(changes, scriptChanges));
+    }
+
+    private static void writeChanges(Output output, List<ExecutionContext.Change> changes) {
+        output.writeVarInt(changes.size(), true);
+        for (ExecutionContext.Change change : changes) {
             output.writeVarInt(change.number() * 2 + (change.hasWaited() ? 1 : 0), true);
             BytesCodec.writeAll(output, change.arguments());
         }
-        BytesCodec.end(output, event.extensions());
     }
 
-    private Map<String, Bytes> extensions() {
+    private Map<String, Bytes> extensions(
+            List<ExecutionContext.Change> changes, List<ExecutionContext.Change> scriptChanges) {
         Map<String, Bytes> extensions = new HashMap<>();
+        if (!scriptChanges.isEmpty()) {
+            Output encoded = new Output(1024, -1);
+            writeChanges(encoded, scriptChanges);
+            extensions.put(SCRIPTS, Bytes.wrap(encoded.toBytes()));
+        }
         if (isVersion3) {
             extensions.put(VERSION_3, Bytes.EMPTY);
         }
@@ -102,11 +120,7 @@ public final class CommandsExecuted implements KryoSerializable {
     public static CommandsExecuted read(Input input) {
         long timeMillis = input.readVarLong(true);
         long seed = input.readLong();
-        List<ExecutionContext.Change> changes = new ArrayList<>();
-        for (int left = BytesCodec.readCount(input); left > 0; left--) {
-            int number = input.readVarInt(true);
-            changes.add(new ExecutionContext.Change(number / 2, number % 2 == 1, 0, BytesCodec.readAll(input)));
-        }
+        List<ExecutionContext.Change> changes = readChanges(input);
         Map<String, Bytes> extensions = BytesCodec.readEnd(input);
         Bytes databases = extensions.getOrDefault(DATABASES, Bytes.EMPTY);
         for (int i = 0; i < databases.length(); i++) {
@@ -116,6 +130,19 @@ public final class CommandsExecuted implements KryoSerializable {
                     new ExecutionContext.Change(
                             change.number(), change.hasWaited(), databases.at(i), change.arguments()));
         }
+        Bytes scriptChanges = extensions.get(SCRIPTS);
+        if (scriptChanges != null) {
+            changes.addAll(readChanges(new Input(scriptChanges.shared())));
+        }
         return new CommandsExecuted(timeMillis, seed, extensions.containsKey(VERSION_3), changes, null, null);
+    }
+
+    private static List<ExecutionContext.Change> readChanges(Input input) {
+        List<ExecutionContext.Change> changes = new ArrayList<>();
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            int number = input.readVarInt(true);
+            changes.add(new ExecutionContext.Change(number / 2, number % 2 == 1, 0, BytesCodec.readAll(input)));
+        }
+        return changes;
     }
 }

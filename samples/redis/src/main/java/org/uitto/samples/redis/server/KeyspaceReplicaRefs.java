@@ -26,6 +26,7 @@ import org.uitto.samples.redis.replica.ReplicatedRedis;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Task;
 import org.uitto.samples.redis.replica.Request;
+import org.uitto.samples.redis.scripting.ScriptCommands;
 import org.uitto.samples.redis.types.Keyspace;
 
 /**
@@ -65,6 +66,7 @@ final class KeyspaceReplicaRefs {
 
     private ReplicatedRedis newReplica(Group group, ServerClock clock) {
         CommandTable commands = CommandTable.ofKeyspace();
+        ScriptCommands.addTo(commands, new GroupScriptHost(server, settings, group.number));
         ReplicaSetup setup = new ReplicaSetup(
                 node, commands, groups.size() > 1, state -> isFull(group, state), clock, server.statistics().keyspace);
         ReplicatedRedis replica = new ReplicatedRedis(setup, group);
@@ -189,14 +191,23 @@ final class KeyspaceReplicaRefs {
                     () -> server.cluster().of(number).isRemote());
         }
 
+        /** This node may become the leader, which runs the scripts. */
+        private void prepareForScripts(Keyspace state) {
+            if (state.scripts().size() > 0 && latest.scripts().size() == 0) {
+                server.execute(server::loadInterpreter);
+            }
+        }
+
         @Override
         public void recovered(Keyspace state) {
+            prepareForScripts(state);
             latest = state;
             waiters.onCommitted();
         }
 
         @Override
         public void committed(Keyspace state) {
+            prepareForScripts(state);
             long seen = latest.backlog().count();
             latest = state;
             waiters.onCommitted();

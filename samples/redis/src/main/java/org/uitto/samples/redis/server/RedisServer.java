@@ -25,6 +25,8 @@ import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.ProtocolError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.scripting.RunningScripts;
+import org.uitto.samples.redis.scripting.ScriptCommands;
 import org.uitto.samples.redis.types.PubSubBacklog;
 
 /**
@@ -51,7 +53,9 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     private final ChannelCommands channels = new ChannelCommands();
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
     private final Statistics statistics = new Statistics();
+    private final RunningScripts runningScripts = new RunningScripts();
     private final SentinelCommands sentinel;
+    private boolean isInterpreterLoaded;
 
     /** The clients that may not have authenticated yet, oldest first. */
     private final Set<Client> unverified = new LinkedHashSet<>();
@@ -63,6 +67,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         this.cluster = settings.view(system.settings().config(), node, address);
         this.store = new KeyspaceReplicaRefs(system, this, settings, node);
         this.connections = new ConnectionAcceptor(settings.tls(), settings.keepaliveSeconds());
+        ScriptCommands.addTo(commands, new GroupScriptHost(this, settings, 0)); // Only for their definitions.
         LocalCommands local = new LocalCommands(commands);
         this.router = new Router(this, local);
         ConnectionCommands.addTo(local, this, settings);
@@ -284,6 +289,21 @@ final class RedisServer implements ConnectionAcceptor.Listener {
 
     ConnectionAcceptor connections() {
         return connections;
+    }
+
+    /**
+     * Loads the Lua interpreter at the first sign that scripts are in use. On the replica's thread, that would count toward a script's
+     * time limit, and could delay the heartbeats.
+     */
+    void loadInterpreter() {
+        if (!isInterpreterLoaded) {
+            isInterpreterLoaded = true;
+            ScriptCommands.warmUp(new GroupScriptHost(this, settings, 0));
+        }
+    }
+
+    RunningScripts runningScripts() {
+        return runningScripts;
     }
 
     CommandTable commands() {

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import org.uitto.node.Contact;
+import org.uitto.samples.redis.scripting.ScriptLimits;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ServiceSettings;
 import org.uitto.tools.tls.ServerTls;
@@ -41,6 +42,7 @@ public record RedisSettings(
         int maxRequestBytes,
         long maxOutputBytes,
         long storeBytes,
+        ScriptLimits scripts,
         Optional<ServerTls<SslContext>> tls) {
     /** The longest idle time before a keepalive probe that Linux accepts. */
     static final int MAX_KEEPALIVE_SECONDS = 32_767;
@@ -79,6 +81,7 @@ public record RedisSettings(
                 Math.min(
                         all.bytes("store-bytes", 1, 1800 * MIB),
                         Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE),
+                GroupScriptHost.readLimits(all),
                 all.tls(RedisSettings::newTlsContext)));
     }
 

@@ -29,9 +29,11 @@ final class Router {
     private final Statistics statistics;
     private final KeyspaceReplicaRefs store;
     private final ScatterGather scatterGather;
+    private final Runnable interpreterLoader;
 
     Router(RedisServer server, LocalCommands local) {
         this.commands = server.commands();
+        this.interpreterLoader = server::loadInterpreter;
         this.local = local;
         this.cluster = server.cluster();
         this.channels = server.channels();
@@ -57,6 +59,9 @@ final class Router {
             if (client.needsAuth && !command.has(Command.Flag.NO_AUTH)) {
                 client.reply(NO_AUTH_ERROR);
                 return;
+            }
+            if (command.name().startsWith("eval") || command.name().equals("script|load")) {
+                interpreterLoader.run();
             }
             ConnectionCommands.checkIsAllowed(client, command);
             if (client.transaction != null && command.has(Command.Flag.NO_MULTI)) {

@@ -25,8 +25,16 @@ import org.uitto.samples.redis.replica.Request;
  * <p>Confined to the {@link RedisServer}'s thread.
  */
 public final class ScatterGather {
-    public static final Set<String> COMMANDS =
-            Set.of("dbsize", "keys", "scan", "randomkey", "flushall", "flushdb", InternalCommands.CONFIG_SET);
+    public static final Set<String> COMMANDS = Set.of(
+            "dbsize",
+            "keys",
+            "scan",
+            "randomkey",
+            "flushall",
+            "flushdb",
+            "script|load",
+            "script|flush",
+            InternalCommands.CONFIG_SET);
 
     /** The low bits of a cursor are the hash within a group; the high bits are the group. */
     private static final int CURSOR_BITS = 32;
@@ -53,7 +61,12 @@ public final class ScatterGather {
             case "randomkey" -> gather(client, cluster.localGroups(), arguments, true, ScatterGather::any);
             case "scan" -> scan(client, arguments);
             default ->
-                gather(client, IntStream.range(0, slots.groups()).boxed().toList(), arguments, false, all -> Reply.OK);
+                gather(
+                        client,
+                        IntStream.range(0, slots.groups()).boxed().toList(),
+                        arguments,
+                        false,
+                        all -> new Reply.Encoded(all.get(0)));
         }
     }
 

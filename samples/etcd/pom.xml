@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>org.uitto.etcd</module.name>
+    <bcrypt.version>0.10.2</bcrypt.version>
     <tests.logging>-Dlogback.configurationFile=../../runtime/src/test/resources/logback-test.xml</tests.logging>
   </properties>
 
@@ -59,6 +60,11 @@
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
       <version>${guava.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>at.favre.lib</groupId>
+      <artifactId>bcrypt</artifactId>
+      <version>${bcrypt.version}</version>
     </dependency>
     <!-- Only for the classes generated from etcd's protocol definitions. -->
     <dependency>

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.etcd.jetcd.ByteSequence;
@@ -15,6 +16,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +41,8 @@ class ClientTlsTest {
     void start(@TempDir Path temporary) throws IOException, InterruptedException {
         folder = temporary;
         certificates = ClientCertificates.make(folder);
-        var tls = ConfigFactory.parseMap(certificates.settings("uitto-etcd"));
+        var tls = ConfigFactory.parseString("uitto-etcd.auth { client-cert-auth = on, bcrypt-cost = 4 }")
+                .withFallback(ConfigFactory.parseMap(certificates.settings("uitto-etcd")));
         etcd = EmbeddedEtcd.start(
                 tls.withFallback(EmbeddedEtcd.single(folder.resolve("data"))), EmbeddedEtcd.LOOPBACK, 0);
     }
@@ -64,6 +67,36 @@ class ClientTlsTest {
                 .build()) {
             client.getKVClient().put(KEY, ByteSequence.from("blue", UTF_8)).get();
             assertEquals(1, client.getKVClient().get(KEY).get().getCount());
+        }
+    }
+
+    @Test
+    void theCommonNameOfACertificateIsItsUser() throws Exception {
+        assumeTrue(DebianEtcd.has("etcdctl"), "Needs the program of Debian's package etcd-client");
+        Etcdctl etcdctl = new Etcdctl(etcd.endpoint().toString(), folder);
+        String tls = "--cacert=$FOLDER/ca.crt --cert=$FOLDER/client.crt --key=$FOLDER/client.key ";
+        for (String command : List.of(
+                "user add root:top",
+                "user add client --no-password",
+                "role add own",
+                "role grant-permission own readwrite own",
+                "user grant-role client own",
+                "auth enable")) {
+            etcdctl.run(tls + command);
+        }
+        try {
+            assertEquals("OK\nexit code 0", etcdctl.run(tls + "put own 1"));
+            assertEquals("Error: etcdserver: permission denied\nexit code 1", etcdctl.run(tls + "get other"));
+            assertEquals(
+                    200,
+                    post(certificates.ofClient(), "kv/range", "{\"key\":\"b3du\"}")
+                            .statusCode());
+            assertEquals(
+                    403,
+                    post(certificates.ofClient(), "kv/range", "{\"key\":\"b3RoZXI=\"}")
+                            .statusCode());
+        } finally {
+            assertEquals("Authentication Disabled\nexit code 0", etcdctl.run(tls + "--user=root:top auth disable"));
         }
     }
 
@@ -105,10 +138,15 @@ class ClientTlsTest {
     }
 
     private HttpResponse<String> members(SSLContext context) throws IOException, InterruptedException {
+        return post(context, "cluster/member/list", "{}");
+    }
+
+    private HttpResponse<String> post(SSLContext context, String path, String body)
+            throws IOException, InterruptedException {
         HttpClient http = HttpClient.newBuilder().sslContext(context).build();
         return http.send(
-                HttpRequest.newBuilder(URI.create(etcd.endpoint() + "/v3/cluster/member/list"))
-                        .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                HttpRequest.newBuilder(URI.create(etcd.endpoint() + "/v3/" + path))
+                        .POST(HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
     }

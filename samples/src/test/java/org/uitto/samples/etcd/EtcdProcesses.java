@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
@@ -21,8 +22,15 @@ final class EtcdProcesses implements AutoCloseable {
 
     private final Map<String, Process> processes = new LinkedHashMap<>();
 
-    static EtcdProcesses start() throws IOException {
-        EtcdProcesses all = new EtcdProcesses();
+    private final List<String> options;
+
+    private EtcdProcesses(List<String> options) {
+        this.options = options;
+    }
+
+    /** @param options further arguments for each node */
+    static EtcdProcesses start(String... options) throws IOException {
+        EtcdProcesses all = new EtcdProcesses(List.of(options));
         for (String node : LocalCluster.NODES) {
             all.start(node);
         }
@@ -36,17 +44,20 @@ final class EtcdProcesses implements AutoCloseable {
     void start(String node) throws IOException {
         processes.put(
                 node,
-                new ProcessBuilder(List.of(
-                                System.getProperty("java.home") + "/bin/java",
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                "-Xmx256m",
-                                "-cp",
-                                LocalCluster.OWN_CLASS_PATH,
-                                "org.uitto.samples.Main",
-                                "etcd",
-                                "--config",
-                                cluster.configOf(node).toString()))
+                new ProcessBuilder(Stream.concat(
+                                        Stream.of(
+                                                System.getProperty("java.home") + "/bin/java",
+                                                "-XX:TieredStopAtLevel=1",
+                                                "-XX:+UseSerialGC",
+                                                "-Xmx256m",
+                                                "-cp",
+                                                LocalCluster.OWN_CLASS_PATH,
+                                                "org.uitto.samples.Main",
+                                                "etcd",
+                                                "--config",
+                                                cluster.configOf(node).toString()),
+                                        options.stream())
+                                .toList())
                         .redirectErrorStream(true)
                         .start());
     }

@@ -76,6 +76,18 @@ class SameAsEtcdTest {
                 new Etcdctl(ours.endpoint().toString(), Files.createDirectory(folder.resolve("own")))::run);
     }
 
+    @Tag("long")
+    @Test
+    void usersAndPermissionsMatchEtcd(@TempDir Path folder) throws Exception {
+        try (DebianEtcd theirs = DebianEtcd.start(folder);
+                EmbeddedEtcd own = EmbeddedEtcd.start(folder.resolve("own"))) {
+            assertSame(
+                    "auth.txt",
+                    new Etcdctl(theirs.endpoint(), folder)::run,
+                    new Etcdctl(own.endpoint().toString(), folder)::run);
+        }
+    }
+
     @Test
     void jsonResponsesMatchEtcd() throws Exception {
         assertSame(

@@ -23,6 +23,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.uitto.samples.etcd.auth.Credentials;
 
 /**
  * etcd's {@code Election} service. Its message classes come from a different library than the others, but have the same
@@ -40,11 +41,12 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> call) {
         WaiterQueue.Waiter waiting = queue.new Waiter();
+        Credentials caller = Credentials.current();
         ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(waiting::cancel);
         GrpcReplies.replyAsClient(
                 call,
                 () -> waiting.join(request.getName(), request.getLease(), request.getValue())
-                        .thenCompose(place -> proclaimed(place, request.getValue()))
+                        .thenCompose(place -> proclaimed(caller, place, request.getValue()))
                         .thenApply(place -> CampaignResponse.newBuilder()
                                 .setHeader(header(place.revision()))
                                 .setLeader(LeaderKey.newBuilder()
@@ -56,19 +58,23 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     /** Updates the value of a candidate that was already queued with a different one. */
-    private CompletionStage<WaiterQueue.Holder> proclaimed(WaiterQueue.Holder place, ByteString value) {
+    private CompletionStage<WaiterQueue.Holder> proclaimed(
+            Credentials caller, WaiterQueue.Holder place, ByteString value) {
         var key = place.key();
         return key.getValue().equals(value)
                 ? CompletableFuture.completedFuture(place)
-                : proclaim(key.getKey(), key.getCreateRevision(), key.getLease(), value)
+                : proclaim(caller, key.getKey(), key.getCreateRevision(), key.getLease(), value)
                         .thenApply(ignored -> place);
     }
 
-    private CompletionStage<TxnResponse> proclaim(ByteString key, long created, long lease, ByteString value) {
-        return queue.execute(TxnRequest.newBuilder()
-                        .addCompare(WaiterQueue.createdAt(key, created))
-                        .addSuccess(RequestOp.newBuilder().setRequestPut(WaiterQueue.put(key, lease, value)))
-                        .build())
+    private CompletionStage<TxnResponse> proclaim(
+            Credentials caller, ByteString key, long created, long lease, ByteString value) {
+        return queue.execute(
+                        caller,
+                        TxnRequest.newBuilder()
+                                .addCompare(WaiterQueue.createdAt(key, created))
+                                .addSuccess(RequestOp.newBuilder().setRequestPut(WaiterQueue.put(key, lease, value)))
+                                .build())
                 .thenApply(response -> {
                     if (!response.getSucceeded()) {
                         throw refused("not leader");
@@ -82,7 +88,12 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         LeaderKey leader = request.getLeader();
         GrpcReplies.replyAsClient(call, () -> {
             requireLeaderField(request.hasLeader());
-            return proclaim(leader.getKey(), leader.getRev(), leader.getLease(), request.getValue())
+            return proclaim(
+                            Credentials.current(),
+                            leader.getKey(),
+                            leader.getRev(),
+                            leader.getLease(),
+                            request.getValue())
                     .thenApply(done -> ProclaimResponse.newBuilder()
                             .setHeader(header(done.getHeader().getRevision()))
                             .build());
@@ -94,7 +105,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         LeaderKey leader = request.getLeader();
         GrpcReplies.replyAsClient(call, () -> {
             requireLeaderField(request.hasLeader());
-            return queue.leave(leader.getKey(), leader.getRev())
+            return queue.leave(Credentials.current(), leader.getKey(), leader.getRev())
                     .thenApply(done -> ResignResponse.newBuilder()
                             .setHeader(header(done.getHeader().getRevision()))
                             .build());

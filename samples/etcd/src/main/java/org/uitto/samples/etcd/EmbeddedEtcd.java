@@ -2,12 +2,16 @@ package org.uitto.samples.etcd;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.node.Contact;
+import org.uitto.samples.etcd.database.EtcdDataFolder;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.server.ServiceCommand;
@@ -19,6 +23,9 @@ import org.uitto.tools.server.ServingNode;
  */
 public final class EmbeddedEtcd implements AutoCloseable {
     static final String LOOPBACK = ServiceCommand.LOOPBACK;
+
+    /** A setting, and an empty file that turns it on for a single node's data folder, which no earlier release has then used. */
+    private static final String UPGRADE_ON_DEMAND = "upgrade-on-demand";
 
     private final ServingNode node;
 
@@ -38,7 +45,15 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
     /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
-        return ServingNode.singleNodeConfig(data, "etcd");
+        Config settings = ServingNode.singleNodeConfig(data, "etcd");
+        boolean predatesUsers = Files.exists(journalOf(settings)) && !Files.exists(data.resolve(UPGRADE_ON_DEMAND));
+        return predatesUsers
+                ? settings
+                : settings.withValue("uitto-etcd.auth." + UPGRADE_ON_DEMAND, ConfigValueFactory.fromAnyRef(true));
+    }
+
+    private static Path journalOf(Config settings) {
+        return Path.of(settings.getString("uitto.journal.directory")).toAbsolutePath();
     }
 
     /**
@@ -53,9 +68,25 @@ public final class EmbeddedEtcd implements AutoCloseable {
                 .withFallback(port == 0 ? EtcdSettings.withoutOwnAddress(settings) : settings)
                 .resolve();
         EtcdSettings own = EtcdSettings.of(all);
+        Path journal = journalOf(all);
+        EtcdDataFolder.check(journal, journal);
+        EtcdDataFolder.check(journal, journal.resolveSibling(""));
         InetSocketAddress address = new InetSocketAddress(host, port == 0 ? LoopbackPorts.one() : port);
-        return new EmbeddedEtcd(ServingNode.start(
-                "an etcd", all, own.scheme(), address, system -> EtcdServer.start(system, address, own)));
+        return new EmbeddedEtcd(ServingNode.start("an etcd", all, own.scheme(), address, system -> {
+            if (own.auth().upgradesOnDemand() && all.getObject("uitto.members").size() == 1) {
+                createMarker(journal.resolveSibling(UPGRADE_ON_DEMAND));
+            }
+            return EtcdServer.start(system, address, own);
+        }));
+    }
+
+    private static void createMarker(Path file) {
+        try {
+            Files.createDirectories(file.resolveSibling(""));
+            Files.write(file, new byte[0]);
+        } catch (IOException e) {
+            // The journal reports an unusable folder, with the remedy.
+        }
     }
 
     /**

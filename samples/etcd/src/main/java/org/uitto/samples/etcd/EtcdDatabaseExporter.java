@@ -10,22 +10,27 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.uitto.samples.etcd.DatabaseFile.Bucket;
-import org.uitto.samples.etcd.DatabaseFile.Entry;
+import org.uitto.samples.etcd.database.AuthBuckets;
+import org.uitto.samples.etcd.database.DatabaseFile;
+import org.uitto.samples.etcd.database.DatabaseFile.Bucket;
+import org.uitto.samples.etcd.database.DatabaseFile.Entry;
 
 /**
- * Converts a store to the contents of an etcd database with the same keys, revisions and leases, so that etcd's tools
+ * Converts a store to the contents of an etcd database with the same keys, revisions, leases and users, so that etcd's tools
  * can read it.
  */
 final class EtcdDatabaseExporter {
+    /** The keys of the bucket {@code meta} that hold the compaction revision. */
+    static final List<String> COMPACTION_KEYS = List.of("finishedCompactRev", "scheduledCompactRev");
+
     private EtcdDatabaseExporter() {}
 
     static DatabaseFile of(Store store) {
         return new DatabaseFile(List.of(
                 empty("alarm"),
-                empty("auth"),
-                empty("authRoles"),
-                empty("authUsers"),
+                AuthBuckets.status(store.auth()),
+                AuthBuckets.roles(store.auth()),
+                AuthBuckets.users(store.auth()),
                 empty("cluster"),
                 new Bucket("key", () -> changes(store)),
                 new Bucket("lease", () -> leases(store)),
@@ -103,7 +108,7 @@ final class EtcdDatabaseExporter {
     private static Iterator<Entry> compaction(Store store) {
         return store.compactedRevision() <= 0
                 ? List.<Entry>of().iterator()
-                : Stream.of("finishedCompactRev", "scheduledCompactRev")
+                : COMPACTION_KEYS.stream()
                         .map(name -> new Entry(ByteString.copyFromUtf8(name), key(store.compactedRevision(), 0)))
                         .iterator();
     }

@@ -17,10 +17,6 @@ enum EtcdError {
     LEASE_NOT_FOUND(Status.Code.NOT_FOUND, "requested lease not found"),
     LEASE_EXISTS(Status.Code.FAILED_PRECONDITION, "lease already exists"),
     LEASE_TTL_TOO_LARGE(Status.Code.OUT_OF_RANGE, "too large lease TTL"),
-    AUTH_NOT_ENABLED(Status.Code.FAILED_PRECONDITION, "authentication is not enabled"),
-    NO_ROOT_USER(Status.Code.FAILED_PRECONDITION, "root user does not exist"),
-    NO_SUCH_USER(Status.Code.FAILED_PRECONDITION, "user name not found"),
-    NO_SUCH_ROLE(Status.Code.FAILED_PRECONDITION, "role name not found"),
     MEMBER_NOT_FOUND(Status.Code.NOT_FOUND, "member not found"),
     MEMBER_NOT_LEARNER(Status.Code.FAILED_PRECONDITION, "can only promote a learner member"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "bad leader transferee"),
@@ -28,7 +24,14 @@ enum EtcdError {
     TRANSFER_FAILED(Status.Code.UNKNOWN, "request timed out, leader transfer took too long"),
     TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "too many requests"),
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
-    TIMEOUT(Status.Code.UNAVAILABLE, "request timed out");
+    TIMEOUT(Status.Code.UNAVAILABLE, "request timed out"),
+
+    // etcd has no errors like these.
+    NOT_UPGRADED(
+            Status.Code.FAILED_PRECONDITION,
+            "users and roles need protocol version 3: run \"config/uitto upgrade\", or restart a single node with --upgrade"),
+    IMPORT_IN_PROGRESS(Status.Code.UNAVAILABLE, "the import of a snapshot is in progress"),
+    STORE_NOT_EMPTY(Status.Code.FAILED_PRECONDITION, "the store is not empty");
 
     private final Status.Code code;
     private final String message;

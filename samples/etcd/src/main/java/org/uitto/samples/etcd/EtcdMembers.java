@@ -31,6 +31,7 @@ record EtcdMembers(long clusterId, Member own, List<Member> all) {
         String self = settings.getString("uitto.node");
         Map<String, Contact> clients = new HashMap<>(own.addresses());
         clients.putIfAbsent(self, ServiceSettings.contact(listening));
+        EtcdSettings.advertisedAddress(settings).ifPresent(advertised -> clients.put(self, advertised));
         Map<String, Member> members = new TreeMap<>();
         settings.getObject("uitto.members").forEach((name, address) -> {
             Member.Builder member =

@@ -1,6 +1,7 @@
 package org.uitto.samples.etcd;
 
 import com.ibm.etcd.api.ResponseHeader;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -22,13 +23,19 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.role.GroupStatus;
 import org.uitto.samples.etcd.RevisionedStore.Answer;
 import org.uitto.samples.etcd.RevisionedStore.Command;
+import org.uitto.samples.etcd.auth.AuthError;
+import org.uitto.samples.etcd.auth.AuthState;
+import org.uitto.samples.etcd.auth.Caller;
+import org.uitto.samples.etcd.auth.Credentials;
 import org.uitto.samples.etcd.metrics.NodeCounters;
 
 /**
@@ -135,6 +142,27 @@ final class EtcdNode {
         });
     }
 
+    /** Returns whether the group uses protocol version 3, as far as this replica knows. */
+    CompletionStage<Boolean> isUpgraded() {
+        return queryStatus()
+                .thenApply(replica -> replica.group().configuration().version() >= ProtocolVersion.THIRD);
+    }
+
+    /** Makes the group use protocol version 3. Fails unless all members are running and support it. */
+    CompletionStage<MembershipOutcome> upgrade() {
+        return raft.operations()
+                .changeMembers(
+                        RevisionedStore.NAME, MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD), REQUEST_TIMEOUT)
+                .thenApply(outcome -> {
+                    if (outcome.result() != MembershipOutcome.Result.DONE) {
+                        throw Status.UNAVAILABLE
+                                .withDescription("cannot enable protocol version 3: " + outcome.reason())
+                                .asRuntimeException();
+                    }
+                    return outcome;
+                });
+    }
+
     /** Returns the replica's status as of the last query. */
     Optional<GroupStatus> group() {
         return group;
@@ -169,6 +197,15 @@ final class EtcdNode {
 
     /** Reads the local replica linearizably: the state includes every write acknowledged before this call. */
     CompletionStage<Store> readLinearizable() {
+        return readLinearizable(false);
+    }
+
+    /** Reads like {@link #readLinearizable}, but does not wait for the end of an import. */
+    CompletionStage<Store> readDuringImport() {
+        return readLinearizable(true);
+    }
+
+    private CompletionStage<Store> readLinearizable(boolean duringImport) {
         return checkReply(
                         CompletionStageConverter.direct(raft.<Command, Answer>read(
                                 RevisionedStore.NAME,
@@ -178,7 +215,8 @@ final class EtcdNode {
                         executor)
                 .thenCompose(reply -> {
                     long position = ((RevisionedStore.Located) reply).position();
-                    return withTimeout(local.when(state -> state.position() >= position));
+                    return withTimeout(local.when(state -> state.position() >= position
+                            && (duringImport || !state.imported().isInProgress())));
                 });
     }
 
@@ -189,7 +227,8 @@ final class EtcdNode {
     CompletionStage<Store> readSerializable() {
         return withTimeout(caughtUp.toCompletableFuture().copy()).thenCompose(ignored -> {
             long revision = returnedRevision.get();
-            return withTimeout(local.when(state -> state.revision() >= revision));
+            return withTimeout(local.when(
+                    state -> state.revision() >= revision && !state.imported().isInProgress()));
         });
     }
 
@@ -206,11 +245,47 @@ final class EtcdNode {
                         executor);
     }
 
+    /** Sends a write command to the store, for the client of the current call. */
+    <A extends Answer> CompletionStage<A> execute(Class<A> expected, Function<ActorRef<Answer>, Command> command) {
+        return execute(Credentials.current(), expected, command);
+    }
+
+    /** Sends a write command to the store, which checks the permissions of {@code caller}. */
+    <A extends Answer> CompletionStage<A> execute(
+            Credentials caller, Class<A> expected, Function<ActorRef<Answer>, Command> command) {
+        if (caller.areMissing()) {
+            return send(expected, command);
+        }
+        return sendAs(caller, local.latest().auth(), expected, command).exceptionallyCompose(failure -> {
+            // This replica may not have known yet that authentication is enabled, or with which token key.
+            boolean mayBeStale = GrpcReplies.cause(failure) instanceof AuthError.Denial denial
+                    && (denial.error() == AuthError.USER_EMPTY || denial.error() == AuthError.INVALID_TOKEN);
+            return mayBeStale
+                    ? readLinearizable().thenCompose(state -> sendAs(caller, state.auth(), expected, command))
+                    : CompletableFuture.failedStage(failure);
+        });
+    }
+
+    private <A extends Answer> CompletionStage<A> sendAs(
+            Credentials credentials, AuthState auth, Class<A> expected, Function<ActorRef<Answer>, Command> command) {
+        try {
+            Caller caller = credentials.caller(auth);
+            return send(
+                    expected,
+                    caller.equals(Caller.ANONYMOUS)
+                            ? command
+                            : command.andThen(own ->
+                                    new RevisionedStore.Authenticated(caller.user(), caller.passwordRevision(), own)));
+        } catch (AuthError.Denial denial) {
+            return CompletableFuture.failedStage(denial);
+        }
+    }
+
     /**
-     * Sends a write command to the store. The result completes on the caller's connection thread, which has to write
+     * Sends a command without credentials. The result completes on the caller's connection thread, which has to write
      * the response anyway and can then flush several together.
      */
-    <A extends Answer> CompletionStage<A> execute(Class<A> expected, Function<ActorRef<Answer>, Command> command) {
+    <A extends Answer> CompletionStage<A> send(Class<A> expected, Function<ActorRef<Answer>, Command> command) {
         Handoff handoff = handoffs.computeIfAbsent(ClientCallContext.current().thread(), this::handoffFor);
         long startNanos = counters.proposalStarted();
         // Requests that were read together are sent together, so that they share one message.
@@ -240,6 +315,8 @@ final class EtcdNode {
                         throw toEtcdError(failure);
                     } else if (reply instanceof RevisionedStore.Refused refused) {
                         throw refused.error().refusal();
+                    } else if (reply instanceof RevisionedStore.Denied denied) {
+                        throw AuthError.valueOf(denied.error()).denial();
                     }
                     return reply;
                 },
@@ -247,8 +324,7 @@ final class EtcdNode {
     }
 
     private static RuntimeException toEtcdError(Throwable failure) {
-        Throwable cause = Optional.ofNullable(failure instanceof CompletionException ? failure.getCause() : failure)
-                .orElse(failure);
+        Throwable cause = GrpcReplies.cause(failure);
         if (cause instanceof TimeoutException || cause instanceof ReplicationException.UnknownOutcome) {
             return EtcdError.TIMEOUT.refusal();
         } else if (cause instanceof ReplicationException.NotLeader) {

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -27,6 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.access.internal.ListeningHost;
 import org.uitto.journal.JournalWatch;
 import org.uitto.node.Contact;
+import org.uitto.samples.etcd.auth.Tokens;
 import org.uitto.samples.etcd.metrics.GrpcMetrics;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ReplicaHaltDetector;
@@ -59,6 +61,9 @@ final class EtcdServer {
         settings.tls().ifPresent(tls -> tls.watch(system));
         EtcdMembers members = EtcdMembers.of(system.settings().config(), settings, address);
         EtcdNode node = new EtcdNode(system, executor, members, settings.limits());
+        SnapshotImporter.run(system, node, settings);
+        Tokens tokens = new Tokens(settings.auth().tokenTtl(), System::currentTimeMillis);
+        AuthInterceptor auth = new AuthInterceptor(node, tokens, settings.auth().usesCertificateNames());
         int maxRequestBytes = settings.maxRequestBytes();
         GrpcMetrics calls = new GrpcMetrics();
         JournalWatch.of(Adapter.toClassic(system)).onWritten(node.counters()::journalWritten);
@@ -79,6 +84,8 @@ final class EtcdServer {
                 .permitKeepAliveWithoutCalls(true)
                 .handshakeTimeout(36_500, TimeUnit.DAYS) // JSON clients never complete a gRPC handshake.
                 .protocolNegotiator(negotiator);
+        settings.moreListenAddresses()
+                .forEach(more -> builder.addListenAddress(new InetSocketAddress(more.host(), more.port())));
         for (BindableService service : List.of(
                 new KvService(node, maxRequestBytes, settings.maxTxnOps()),
                 new LeaseService(node),
@@ -87,8 +94,8 @@ final class EtcdServer {
                 new ElectionService(node, waiters),
                 new ClusterService(node),
                 new MaintenanceService(node),
-                new AuthService(node))) {
-            ServerServiceDefinition definition = calls.measure(service.bindService());
+                new AuthService(node, tokens, settings.auth()))) {
+            ServerServiceDefinition definition = calls.measure(ServerInterceptors.intercept(service, auth));
             builder.addService(definition);
             for (ServerMethodDefinition<?, ?> method : definition.getMethods()) {
                 JsonGateway.paths(method.getMethodDescriptor()).forEach(path -> methods.put(path, method));

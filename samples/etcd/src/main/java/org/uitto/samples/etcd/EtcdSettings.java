@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.uitto.node.Contact;
+import org.uitto.samples.etcd.auth.AuthSettings;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ServiceSettings;
 import org.uitto.tools.tls.ServerTls;
@@ -20,6 +21,8 @@ import org.uitto.tools.tls.ServerTls;
  * @param addresses the configured client address of each node
  * @param maxRequestBytes the maximum size of a write request
  * @param progressInterval the interval of progress notifications on an idle watch
+ * @param auth the settings for users and tokens
+ * @param moreListenAddresses further addresses at which this node listens for clients
  * @param tls the TLS context for clients, if TLS is enabled
  */
 record EtcdSettings(
@@ -29,6 +32,8 @@ record EtcdSettings(
         Map<String, Contact> addresses,
         int maxRequestBytes,
         Duration progressInterval,
+        AuthSettings auth,
+        List<Contact> moreListenAddresses,
         Optional<ServerTls<SslContext>> tls) {
     private static final String ROOT = "uitto-etcd";
     private static final long MIB = 1024 * 1024;
@@ -66,8 +71,20 @@ record EtcdSettings(
                     all.addresses(),
                     (int) Math.min(maxRequestBytes, settings.getBytes("uitto.proxy.max-command-bytes")),
                     progressInterval,
+                    AuthSettings.of(all),
+                    settings.getStringList(all.path("more-listen-addresses")).stream()
+                            .map(text -> contact(all, "more-listen-addresses", text))
+                            .toList(),
                     all.tls(PortUnificationHandler::newTlsContext));
         });
+    }
+
+    /** Returns the address that the member list gives for this node instead of the one it listens at, if there is one. */
+    static Optional<Contact> advertisedAddress(Config settings) {
+        ServiceSettings all = new ServiceSettings(settings, ROOT);
+        return Optional.of(settings.getString(all.path("advertised-address")))
+                .filter(text -> !text.isEmpty())
+                .map(text -> contact(all, "advertised-address", text));
     }
 
     private static Contact contact(ServiceSettings all, String name, String text) {

@@ -70,8 +70,7 @@ final class GrpcReplies {
 
     /** Converts {@code failure} to a gRPC status. */
     static StatusRuntimeException failure(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = cause(failure);
         if (cause instanceof EtcdError.Refusal refusal) {
             return refusal.error().status().asRuntimeException();
         } else if (cause instanceof StatusRuntimeException status) {
@@ -81,6 +80,11 @@ final class GrpcReplies {
         }
         LOG.error("etcd request failed", cause);
         return Status.INTERNAL.withDescription(cause.toString()).asRuntimeException();
+    }
+
+    /** Returns the exception that failed a stage. */
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Converts an etcd message to the equivalent generated class of another library. */

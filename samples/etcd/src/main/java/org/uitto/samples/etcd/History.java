@@ -49,6 +49,11 @@ record History(Vector<Revision> revisions, DiscardedDeletions discarded) {
         return new History((Vector<Revision>) before.appended(next), discarded);
     }
 
+    /** Replaces the latest revision with another of the same number. */
+    History withLatest(Revision replacement) {
+        return new History(revisions.dropRight(1), discarded).append(replacement);
+    }
+
     private int indexOf(long number) {
         return (int) Math.min(Math.max(number, oldest().number()) - oldest().number(), revisions.length());
     }

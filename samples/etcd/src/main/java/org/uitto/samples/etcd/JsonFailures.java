@@ -53,6 +53,8 @@ final class JsonFailures {
     private static int httpStatus(Status.Code code) {
         return switch (code) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
             case NOT_FOUND -> 404;
             case RESOURCE_EXHAUSTED -> 429;
             case CANCELLED -> 408;

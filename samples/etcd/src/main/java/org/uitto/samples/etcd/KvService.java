@@ -77,12 +77,16 @@ final class KvService extends KVGrpc.KVImplBase {
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
         GrpcReplies.reply(call, () -> {
             RequestCheck.check(request, maxTxnOps);
-            if (!all(request, RequestOp::hasRequestRange)) {
+            if (!isReadOnly(request)) {
                 return write(request);
             }
             return state(all(request, op -> op.getRequestRange().getSerializable()))
                     .thenApply(state -> withHeader(new TxnExecution(state).run(request)));
         });
+    }
+
+    static boolean isReadOnly(TxnRequest request) {
+        return all(request, RequestOp::hasRequestRange);
     }
 
     /** Returns whether {@code condition} holds for all operations, including those of nested transactions. */

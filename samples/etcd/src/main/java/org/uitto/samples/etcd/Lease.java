@@ -1,6 +1,10 @@
 package org.uitto.samples.etcd;
 
 import com.google.protobuf.ByteString;
+import com.ibm.etcd.api.KeyValue;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
@@ -25,6 +29,15 @@ record Lease(long id, long ttlSeconds, long endsAtMillis, TreePSet<ByteString> k
     /** Adds one tick, because the next one may be imminent and a lease must never expire early. */
     private static long expiryMillis(long ttlSeconds, long nowMillis) {
         return nowMillis + ttlSeconds * 1000 + LeaseClock.TICK.toMillis();
+    }
+
+    /** Returns {@code leases}, which have no keys yet, with the keys that are attached to them at {@code revision}. */
+    static TreePMap<Long, Lease> withKeysOf(Revision revision, Map<Long, Lease> leases) {
+        TreeMap<Long, Lease> attached = new TreeMap<>(leases);
+        for (KeyValue each : revision.keys().values()) {
+            attached.computeIfPresent(each.getLease(), (id, lease) -> lease.with(each.getKey()));
+        }
+        return TreePMap.fromSortedMap(attached);
     }
 
     Lease with(ByteString key) {

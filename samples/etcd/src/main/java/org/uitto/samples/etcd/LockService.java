@@ -11,6 +11,7 @@ import com.ibm.etcd.api.UnlockRequest;
 import com.ibm.etcd.api.UnlockResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import org.uitto.samples.etcd.auth.Credentials;
 
 /** etcd's {@code Lock} service. */
 final class LockService extends LockGrpc.LockImplBase {
@@ -39,9 +40,11 @@ final class LockService extends LockGrpc.LockImplBase {
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> call) {
         GrpcReplies.replyAsClient(call, () -> {
             DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder().setKey(request.getKey());
-            return queue.execute(TxnRequest.newBuilder()
-                            .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
-                            .build())
+            return queue.execute(
+                            Credentials.current(),
+                            TxnRequest.newBuilder()
+                                    .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
+                                    .build())
                     .thenApply(done -> UnlockResponse.newBuilder()
                             .setHeader(node.header(done.getHeader().getRevision()))
                             .build());

@@ -25,6 +25,11 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
+import org.uitto.samples.etcd.auth.Access;
+import org.uitto.samples.etcd.auth.AuthChange;
+import org.uitto.samples.etcd.auth.AuthError;
+import org.uitto.samples.etcd.auth.Caller;
+import org.uitto.samples.etcd.database.ImportBatch;
 
 /**
  * A replicated actor with etcd's data model: each write creates a revision, older revisions remain readable, and keys
@@ -75,6 +80,20 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** Revokes a lease and deletes its keys. */
     record Revoke(long lease, ActorRef<Answer> replyTo) implements Command {}
 
+    /** Changes users or roles. Needs protocol version 3. */
+    record ChangeAuth(AuthChange change, ActorRef<Answer> replyTo) implements Command {}
+
+    /** Executes {@code command} for a {@link Caller}; any other command is anonymous. Needs protocol version 3. */
+    record Authenticated(String user, long passwordRevision, Command command) implements Command {
+        @Override
+        public @Nullable ActorRef<Answer> replyTo() {
+            return command.replyTo();
+        }
+    }
+
+    /** Adds a part of an etcd snapshot, unless the store has it already. Needs protocol version 3. */
+    record Import(ImportBatch batch, ActorRef<Answer> replyTo) implements Command {}
+
     /** Requests the store's position. */
     record Locate(ActorRef<Answer> replyTo) implements Command {}
 
@@ -112,6 +131,14 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** The store continues at {@code revision}, and all earlier revisions are compacted. See {@link PostRestoreRevisionCalculator}. */
     record Bumped(long revision) implements Event {}
 
+    /** Users or roles changed. */
+    @Immutable
+    record AuthChanged(AuthChange change) implements Event {}
+
+    /** A part of an etcd snapshot was added. */
+    @Immutable
+    record Imported(ImportBatch batch) implements Event {}
+
     /** The replies of the store. */
     sealed interface Answer extends KryoSerializable {}
 
@@ -123,6 +150,9 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
 
     /** The command was rejected and had no effect. */
     record Refused(EtcdError error) implements Answer {}
+
+    /** The command was rejected with the {@link AuthError} of this name, and had no effect. */
+    record Denied(String error) implements Answer {}
 
     /** The TTL of a lease from now; 0 if the lease does not exist. */
     record Lives(long revision, long ttlSeconds) implements Answer {}
@@ -176,7 +206,9 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
 
     @Override
     protected Timers<Command> timers(Store state) {
-        if (state.revision() < floor) {
+        if (state.imported().isInProgress()) {
+            return Timers.none();
+        } else if (state.revision() < floor) {
             return Timers.<Command>none().at("bump", Instant.EPOCH, new Tick());
         }
         return state.leases().isEmpty()
@@ -194,12 +226,61 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 .onCommand(Grant.class, this::grant)
                 .onCommand(KeepAlive.class, this::keepAlive)
                 .onCommand(Revoke.class, this::revoke)
+                .onCommand(ChangeAuth.class, this::changeAuth)
                 .onCommand(
                         Locate.class,
                         (state, locate) -> Effect().reply(locate.replyTo(), new Located(state.position())))
                 .onCommand(Tick.class, (state, tick) -> Effect().persist(advanceTime(state)))
                 .build();
-        return (state, command) -> state.revision() < floor ? bump(state, command) : usual.apply(state, command);
+        return (state, command) -> {
+            ActorRef<Answer> replyTo = command.replyTo();
+            if (command instanceof Import part) {
+                return importBatch(state, part);
+            } else if (state.revision() < floor && !state.imported().isInProgress()) {
+                return bump(state, command);
+            } else if (replyTo == null || command instanceof Locate) {
+                return usual.apply(state, command);
+            } else if (state.imported().isInProgress()) {
+                return refuse(replyTo, EtcdError.IMPORT_IN_PROGRESS);
+            }
+            try {
+                return usual.apply(state, authorize(state, command));
+            } catch (AuthError.Denial denial) {
+                return Effect().reply(replyTo, new Denied(denial.error().name()));
+            }
+        };
+    }
+
+    /** Checks the permissions for a client's command, and returns it without its caller. */
+    private static Command authorize(Store state, Command command) {
+        if (command instanceof Authenticated sent) {
+            Access access = Access.of(state.auth(), new Caller(sent.user(), sent.passwordRevision()));
+            AccessRules.checkCommand(access, state, sent.command());
+            return sent.command();
+        } else if (state.auth().isEnabled()) {
+            throw AuthError.USER_EMPTY.denial();
+        }
+        return command;
+    }
+
+    private Effect<Event, Store> changeAuth(Store state, ChangeAuth command) {
+        return command.change().applyTo(state.auth()).equals(state.auth())
+                ? Effect().reply(command.replyTo(), new Done(state.revision()))
+                : done(new AuthChanged(command.change()), command.replyTo());
+    }
+
+    private Effect<Event, Store> importBatch(Store state, Import part) {
+        int expected = state.imported().batchCount();
+        if (!state.accepts(part.batch().snapshotId()) || part.batch().number() > expected) {
+            return refuse(part.replyTo(), EtcdError.STORE_NOT_EMPTY);
+        } else if (part.batch().number() < expected) {
+            return Effect().reply(part.replyTo(), new Done(state.revision()));
+        }
+        long compaction = limits.compactionOf(state);
+        Event imported = new Imported(part.batch());
+        return Effect()
+                .persist(compaction > 0 ? List.of(new Compacted(compaction), imported) : List.of(imported))
+                .thenReply(part.replyTo(), after -> new Done(after.revision()));
     }
 
     /** Handles a command that arrives before the store has reached its floor. Normally that is the timer's. */
@@ -334,6 +415,10 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                     builder.revoke(revoked.lease());
                     return builder.build();
                 })
+                .onEvent(
+                        AuthChanged.class,
+                        (state, changed) -> state.with(changed.change().applyTo(state.auth())))
+                .onEvent(Imported.class, (state, imported) -> ImportApplier.apply(state, imported.batch()))
                 .onEvent(Bumped.class, (state, bumped) -> state.bumped(bumped.revision()))
                 .onEvent(TimePassed.class, (state, passed) -> state.advanceTime(passed.millis()))
                 .build();

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.ibm.etcd.api.SnapshotResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CancellationException;
+import org.uitto.samples.etcd.database.DatabaseFile;
 
 /**
  * Streams a snapshot to a client in etcd's format: a database file followed by its SHA-256 hash, which tools use to

@@ -10,27 +10,41 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
+import org.uitto.samples.etcd.auth.AuthState;
+import org.uitto.samples.etcd.database.ImportProgress;
 
 /**
- * The state of {@link RevisionedStore}: all uncompacted revisions, and the leases. It is immutable, so a reader such as
+ * The state of {@link RevisionedStore}: all uncompacted revisions, the leases, and the users. It is immutable, so a reader such as
  * a slow watcher can keep using one instance indefinitely.
  */
 @Immutable
 final class Store implements KryoSerializable {
-    static final Store EMPTY = new Store(0, 0, -1, History.of(Revision.FIRST), TreePMap.empty());
+    static final Store EMPTY =
+            new Store(0, 0, -1, History.of(Revision.FIRST), TreePMap.empty(), AuthState.EMPTY, ImportProgress.NONE);
 
     private final long position;
     private final long timeMillis;
     private final long compactedRevision;
     private final History history;
     private final TreePMap<Long, Lease> leases;
+    private final AuthState auth;
+    private final ImportProgress imported;
 
-    Store(long position, long timeMillis, long compactedRevision, History history, TreePMap<Long, Lease> leases) {
+    Store(
+            long position,
+            long timeMillis,
+            long compactedRevision,
+            History history,
+            TreePMap<Long, Lease> leases,
+            AuthState auth,
+            ImportProgress imported) {
         this.position = position;
         this.timeMillis = timeMillis;
         this.compactedRevision = compactedRevision;
         this.history = history;
         this.leases = leases;
+        this.auth = auth;
+        this.imported = imported;
     }
 
     /** Returns a number that increases with each event, and so orders the states of different replicas. */
@@ -49,6 +63,30 @@ final class Store implements KryoSerializable {
     /** Returns the revision before which history is discarded; -1 if nothing was compacted. */
     long compactedRevision() {
         return compactedRevision;
+    }
+
+    AuthState auth() {
+        return auth;
+    }
+
+    ImportProgress imported() {
+        return imported;
+    }
+
+    /** Returns whether this store is unused, or has begun with the snapshot {@code snapshotId}. */
+    boolean accepts(ByteString snapshotId) {
+        if (imported.batchCount() > 0) {
+            return imported.snapshotId().equals(snapshotId);
+        }
+        return oldest().number() == revision()
+                && latest().keys().isEmpty()
+                && latest().changes().isEmpty()
+                && leases.isEmpty()
+                && auth.equals(AuthState.EMPTY);
+    }
+
+    History history() {
+        return history;
     }
 
     Revision latest() {
@@ -98,11 +136,15 @@ final class Store implements KryoSerializable {
     /** Returns the state after one more event. */
     Store next(Revision revision, TreePMap<Long, Lease> nextLeases) {
         History nextHistory = revision.number() == latest().number() ? history : history.append(revision);
-        return new Store(position + 1, timeMillis, compactedRevision, nextHistory, nextLeases);
+        return new Store(position + 1, timeMillis, compactedRevision, nextHistory, nextLeases, auth, imported);
     }
 
     Store with(Lease lease) {
         return next(latest(), leases.plus(lease.id(), lease));
+    }
+
+    Store with(AuthState nextAuth) {
+        return new Store(position + 1, timeMillis, compactedRevision, history, leases, nextAuth, imported);
     }
 
     /** Returns the leases by id, for building the next state. */
@@ -111,7 +153,7 @@ final class Store implements KryoSerializable {
     }
 
     Store advanceTime(long millis) {
-        return new Store(position + 1, timeMillis + millis, compactedRevision, history, leases);
+        return new Store(position + 1, timeMillis + millis, compactedRevision, history, leases, auth, imported);
     }
 
     DiscardedDeletions discardedDeletions() {
@@ -121,7 +163,7 @@ final class Store implements KryoSerializable {
     /** Starts the summary of deletions again, because until now each replica had its own. */
     Store withReplicatedDeletions() {
         History restarted = history.with(DiscardedDeletions.startingAt(oldest().number(), true));
-        return new Store(position + 1, timeMillis, compactedRevision, restarted, leases);
+        return new Store(position + 1, timeMillis, compactedRevision, restarted, leases, auth, imported);
     }
 
     /** Returns the summary of deletions if it is part of the replicated state. */
@@ -130,7 +172,7 @@ final class Store implements KryoSerializable {
     }
 
     Store compacted(long revision) {
-        return new Store(position + 1, timeMillis, revision, history.since(revision), leases);
+        return new Store(position + 1, timeMillis, revision, history.since(revision), leases, auth, imported);
     }
 
     /**
@@ -140,7 +182,8 @@ final class Store implements KryoSerializable {
     Store bumped(long revision) {
         Revision last = latest();
         Revision only = new Revision(revision, last.keys(), List.of(), last.storedBytes(), last.writtenBytes());
-        return new Store(Math.max(position + 1, revision), timeMillis, revision, History.of(only), leases);
+        return new Store(
+                Math.max(position + 1, revision), timeMillis, revision, History.of(only), leases, auth, imported);
     }
 
     /** Returns the entry of {@code key} before revision {@code number}; null if there was none, or it was compacted. */
@@ -164,6 +207,8 @@ final class Store implements KryoSerializable {
                 && compactedRevision == store.compactedRevision
                 && leases.equals(store.leases)
                 && replicatedDeletions().equals(store.replicatedDeletions())
+                && auth.equals(store.auth)
+                && imported.equals(store.imported)
                 && revision() == store.revision()
                 && oldest().keys().equals(store.oldest().keys())
                 && changes().equals(store.changes());

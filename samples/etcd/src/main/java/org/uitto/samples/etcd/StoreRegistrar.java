@@ -23,6 +23,12 @@ import org.pcollections.TreePMap;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
+import org.uitto.samples.etcd.auth.AuthChange;
+import org.uitto.samples.etcd.auth.AuthCodec;
+import org.uitto.samples.etcd.auth.AuthState;
+import org.uitto.samples.etcd.database.DatabaseFile;
+import org.uitto.samples.etcd.database.ImportBatch;
+import org.uitto.samples.etcd.database.ImportProgress;
 
 /**
  * Registers the Kryo ids and serializers of the store's state and of etcd's protobuf messages. Named in
@@ -38,6 +44,8 @@ public final class StoreRegistrar implements KryoRegistrar {
     private static final int REQUEST_OP = 1103;
     private static final int PUT_REQUEST = 1104;
     private static final int PUT_RESPONSE = 1105;
+    private static final int AUTH_CHANGE = 1106;
+    private static final int IMPORT_BATCH = 1107;
 
     /** Called when the actor system starts. */
     public StoreRegistrar() {}
@@ -51,6 +59,59 @@ public final class StoreRegistrar implements KryoRegistrar {
         registrations.register(RequestOp.class, REQUEST_OP, new MessageSerializer<>(limits, RequestOp.parser()));
         registrations.register(PutRequest.class, PUT_REQUEST, new MessageSerializer<>(limits, PutRequest.parser()));
         registrations.register(PutResponse.class, PUT_RESPONSE, new MessageSerializer<>(limits, PutResponse.parser()));
+        registrations.register(AuthChange.class, AUTH_CHANGE, new AuthChangeSerializer(limits));
+        registrations.register(ImportBatch.class, IMPORT_BATCH, new ImportBatchSerializer(limits));
+    }
+
+    private static final class AuthChangeSerializer extends ImmutableSerializer<AuthChange> {
+        private final AuthCodec codec;
+
+        AuthChangeSerializer(KryoLimits limits) {
+            this.codec = new AuthCodec(limits);
+        }
+
+        @Override
+        public void write(Kryo kryo, Output output, AuthChange change) {
+            codec.write(output, change);
+        }
+
+        @Override
+        public AuthChange read(Kryo kryo, Input input, Class<? extends AuthChange> type) {
+            return codec.readChange(input);
+        }
+    }
+
+    private static final class ImportBatchSerializer extends ImmutableSerializer<ImportBatch> {
+        private final KryoLimits limits;
+        private final AuthCodec codec;
+
+        ImportBatchSerializer(KryoLimits limits) {
+            this.limits = limits;
+            this.codec = new AuthCodec(limits);
+        }
+
+        @Override
+        public void write(Kryo kryo, Output output, ImportBatch batch) {
+            codec.write(output, batch.snapshotId());
+            output.writeVarInt(batch.number(), true);
+            output.writeString(batch.bucket());
+            limits.writeCount(output, batch.entries().size());
+            for (DatabaseFile.Entry entry : batch.entries()) {
+                codec.write(output, entry.key());
+                codec.write(output, entry.value());
+            }
+            codec.write(output, batch.tokenKey());
+        }
+
+        @Override
+        public ImportBatch read(Kryo kryo, Input input, Class<? extends ImportBatch> type) {
+            return new ImportBatch(
+                    codec.readBytes(input),
+                    input.readVarInt(true),
+                    input.readString(),
+                    codec.readList(input, () -> new DatabaseFile.Entry(codec.readBytes(input), codec.readBytes(input))),
+                    codec.readBytes(input));
+        }
     }
 
     /** Writes a length-prefixed protobuf message. */
@@ -93,19 +154,32 @@ public final class StoreRegistrar implements KryoRegistrar {
 
     /**
      * Writes a store as the keys at its oldest revision, the changes of each later revision, and the leases. A lease's
-     * keys are derived from the latest revision.
+     * keys are derived from the latest revision. Users and the progress of an import come first, and only if there are any, which
+     * needs protocol version 3.
      */
     private static final class StoreSerializer extends ImmutableSerializer<Store> {
+        /** Takes the place of the position, which is never negative. */
+        private static final long EXTENDED = -1;
+
         private final KryoLimits limits;
         private final MessageSerializer<KeyValue> keyValues;
+        private final AuthCodec codec;
 
         StoreSerializer(KryoLimits limits) {
             this.limits = limits;
             this.keyValues = new MessageSerializer<>(limits, KeyValue.parser());
+            this.codec = new AuthCodec(limits);
         }
 
         @Override
         public void write(Kryo kryo, Output output, Store store) {
+            if (!store.auth().equals(AuthState.EMPTY) || !store.imported().equals(ImportProgress.NONE)) {
+                output.writeVarLong(EXTENDED, true);
+                codec.write(output, store.auth());
+                codec.write(output, store.imported().snapshotId());
+                output.writeVarInt(store.imported().batchCount(), true);
+                output.writeBoolean(store.imported().isInProgress());
+            }
             output.writeVarLong(store.position(), true);
             store.replicatedDeletions().ifPresent(deletions -> {
                 output.writeVarLong(WITH_DELETIONS, true);
@@ -167,6 +241,13 @@ public final class StoreRegistrar implements KryoRegistrar {
         @Override
         public Store read(Kryo kryo, Input input, Class<? extends Store> type) {
             long position = input.readVarLong(true);
+            AuthState auth = AuthState.EMPTY;
+            ImportProgress imported = ImportProgress.NONE;
+            if (position == EXTENDED) {
+                auth = codec.readState(input);
+                imported = new ImportProgress(codec.readBytes(input), input.readVarInt(true), input.readBoolean());
+                position = input.readVarLong(true);
+            }
             long timeMillis = input.readVarLong(true);
             DiscardedDeletions deletions = timeMillis == WITH_DELETIONS ? readDeletions(input) : null;
             if (deletions != null) {
@@ -190,7 +271,7 @@ public final class StoreRegistrar implements KryoRegistrar {
                 revision = revision.after(readAll(input));
                 history = history.append(revision);
             }
-            return new Store(position, timeMillis, compactedRevision, history, leases(input, revision));
+            return new Store(position, timeMillis, compactedRevision, history, leases(input, revision), auth, imported);
         }
 
         private TreePMap<Long, Lease> leases(Input input, Revision latest) {
@@ -202,10 +283,7 @@ public final class StoreRegistrar implements KryoRegistrar {
                 long endsAtMillis = input.readVarLong(true);
                 leases.put(id, new Lease(id, ttlSeconds, endsAtMillis, Lease.NO_KEYS));
             }
-            for (KeyValue each : latest.keys().values()) {
-                leases.computeIfPresent(each.getLease(), (id, lease) -> lease.with(each.getKey()));
-            }
-            return TreePMap.fromSortedMap(leases);
+            return Lease.withKeysOf(latest, leases);
         }
     }
 }

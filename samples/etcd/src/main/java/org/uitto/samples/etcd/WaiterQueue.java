@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
+import org.uitto.samples.etcd.auth.Credentials;
 
 /**
  * The FIFO queue of a lock or an election: one key per waiter under a common prefix, and the oldest key is the holder.
@@ -41,6 +42,7 @@ final class WaiterQueue {
 
     /** One waiting client. Cancelling removes it from the queue. */
     final class Waiter {
+        private final Credentials caller = Credentials.current();
         private final AtomicBoolean cancelled = new AtomicBoolean();
         private volatile Optional<KeyValue> own = Optional.empty();
         private volatile CompletableFuture<Store> turn = new CompletableFuture<>();
@@ -52,7 +54,7 @@ final class WaiterQueue {
         }
 
         private void leaveQueue(KeyValue key) {
-            leave(key.getKey(), key.getCreateRevision());
+            leave(caller, key.getKey(), key.getCreateRevision());
         }
 
         /**
@@ -66,19 +68,26 @@ final class WaiterQueue {
             }
             long newLease = LeaseService.newId();
             Cancellable keptAlive = node.every(
-                    Duration.ofSeconds(DEFAULT_TTL_SECONDS / 3), () -> LeaseService.keepAlive(node, newLease));
+                    Duration.ofSeconds(DEFAULT_TTL_SECONDS / 3),
+                    () -> node.execute(
+                            caller,
+                            RevisionedStore.Lives.class,
+                            replyTo -> new RevisionedStore.KeepAlive(newLease, replyTo)));
             return LeaseService.grant(node, newLease, DEFAULT_TTL_SECONDS)
                     .thenCompose(granted -> join(prefix(name), keyOf(name, newLease), newLease, value))
                     .whenComplete((place, failure) -> keptAlive.cancel());
         }
 
         private CompletionStage<Holder> join(ByteString prefix, ByteString key, long lease, ByteString value) {
-            return execute(TxnRequest.newBuilder()
-                            .addCompare(createdAt(key, 0))
-                            .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, lease, value)))
-                            .addFailure(RequestOp.newBuilder()
-                                    .setRequestRange(RangeRequest.newBuilder().setKey(key)))
-                            .build())
+            return execute(
+                            caller,
+                            TxnRequest.newBuilder()
+                                    .addCompare(createdAt(key, 0))
+                                    .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, lease, value)))
+                                    .addFailure(RequestOp.newBuilder()
+                                            .setRequestRange(
+                                                    RangeRequest.newBuilder().setKey(key)))
+                                    .build())
                     .thenCompose(response -> {
                         long revision = response.getHeader().getRevision();
                         long created = response.getSucceeded()
@@ -154,9 +163,10 @@ final class WaiterQueue {
                 .build();
     }
 
-    CompletionStage<TxnResponse> execute(TxnRequest request) {
+    CompletionStage<TxnResponse> execute(Credentials caller, TxnRequest request) {
         RequestCheck.check(request, Integer.MAX_VALUE); // The keys come from a client.
-        return node.execute(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
+        return node.execute(
+                        caller, RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
                 .thenApply(executed -> {
                     node.recordReturned(executed.response().getHeader().getRevision());
                     return executed.response();
@@ -178,9 +188,18 @@ final class WaiterQueue {
     }
 
     private static Stream<KeyValue> all(Revision revision, ByteString prefix) {
+        return span(prefix).of(revision.keys()).values().stream();
+    }
+
+    /** Returns the range of the keys of all waiters for {@code name}. */
+    static KeySpan keysOf(ByteString name) {
+        return span(prefix(name));
+    }
+
+    private static KeySpan span(ByteString prefix) {
         byte[] end = prefix.toByteArray();
         end[end.length - 1]++; // The first key after the prefix.
-        return new KeySpan(prefix, ByteString.copyFrom(end)).of(revision.keys()).values().stream();
+        return new KeySpan(prefix, ByteString.copyFrom(end));
     }
 
     /**
@@ -188,11 +207,14 @@ final class WaiterQueue {
      *
      * @param created the key's create revision
      */
-    CompletionStage<TxnResponse> leave(ByteString key, long created) {
-        return execute(TxnRequest.newBuilder()
-                .addCompare(createdAt(key, created))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
-                .build());
+    CompletionStage<TxnResponse> leave(Credentials caller, ByteString key, long created) {
+        return execute(
+                caller,
+                TxnRequest.newBuilder()
+                        .addCompare(createdAt(key, created))
+                        .addSuccess(RequestOp.newBuilder()
+                                .setRequestDeleteRange(
+                                        DeleteRangeRequest.newBuilder().setKey(key)))
+                        .build());
     }
 }

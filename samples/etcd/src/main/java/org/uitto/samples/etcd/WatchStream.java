@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.Cancellable;
@@ -40,6 +41,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     // Accessed only in the synchronization context.
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final Queue<WatchRequest> pending = new ArrayDeque<>();
+    private final WatchAuthorizer authorizer = new WatchAuthorizer();
     private long nextId;
     private int countedWatchers;
     private boolean isProgressRequested;
@@ -103,7 +105,12 @@ final class WatchStream implements StreamObserver<WatchRequest> {
      * read is possible, creation waits, while the stream's other watches continue.
      */
     private void create(WatchCreateRequest request) {
-        node.retry(request.getStartRevision() > 0 ? node::readSerializable : node::readLinearizable, () -> isClosed)
+        boolean mayBeStale = request.getStartRevision() > 0
+                && authorizer
+                        .denialOfNew(
+                                new Watcher(NO_WATCH, request, 0), node.local().latest())
+                        .isEmpty();
+        node.retry(mayBeStale ? node::readSerializable : node::readLinearizable, () -> isClosed)
                 .thenAccept(state -> serial.execute(() -> {
                     if (!isClosed) {
                         pending.remove();
@@ -124,7 +131,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         long first = request.getStartRevision() > 0 ? request.getStartRevision() : state.revision() + 1;
         Watcher watcher = new Watcher(id, request, first);
         WatchResponse.Builder response = response(id, state.revision()).setCreated(true);
-        if (watchers.containsKey(id)) {
+        Optional<String> denial = authorizer.denialOfNew(watcher, node.local().latest());
+        if (denial.isPresent()) {
+            refuse(response, denial.get());
+        } else if (watchers.containsKey(id)) {
             refuse(response, "mvcc: duplicate watch ID provided on the WatchStream");
         } else if (!watcher.isPossible()) {
             refuse(response, "mvcc: watcher range is empty");
@@ -163,6 +173,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
     private void sendChanges() {
         Store state = node.local().latest();
+        authorizer.review(watchers.values(), state, (watcher, reason) -> {
+            watchers.remove(watcher.id());
+            send(response(watcher.id(), state.revision()).setCanceled(true).setCancelReason(reason));
+        });
         for (Watcher watcher : List.copyOf(watchers.values())) {
             sendChanges(watcher, state);
         }

@@ -39,6 +39,10 @@ final class Watcher {
         return id;
     }
 
+    KeySpan span() {
+        return span;
+    }
+
     boolean isPossible() {
         return span.isPossible();
     }

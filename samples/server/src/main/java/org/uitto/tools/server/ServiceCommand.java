@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.node.Contact;
 import org.uitto.tools.commandline.ActorSystems;
@@ -108,6 +109,16 @@ public abstract class ServiceCommand implements Callable<Integer> {
     /** Returns the configuration of a single node. */
     protected abstract Config singleNodeConfig(Path data);
 
+    /**
+     * Applies the options that only this service has.
+     *
+     * @param isSingle whether the node runs alone, without a cluster configuration
+     * @param warnings receives sentences for the operator
+     */
+    protected Config withOwnOptions(Config settings, boolean isSingle, Consumer<String> warnings) {
+        return settings;
+    }
+
     /** Returns each node's configured client address, and rejects invalid ones. */
     protected abstract Map<String, Contact> addresses(Config settings);
 
@@ -123,7 +134,7 @@ public abstract class ServiceCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--upgrade is for a single node. For a cluster, run the upgrade command once all nodes are updated.");
         }
-        Config settings = settings();
+        Config settings = withOwnOptions(settings(), !isConfigured(), this::warn);
         Contact address =
                 addresses(settings).getOrDefault(settings.getString("uitto.node"), new Contact(LOOPBACK, defaultPort));
         String atHost = host == null ? address.host() : host;

@@ -1,4 +1,4 @@
-package org.uitto.samples.etcd;
+package org.uitto.samples.etcd.database;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,25 +16,25 @@ import java.util.function.Supplier;
  * Writes a file in bbolt format, which etcd uses for its database: one B+ tree per bucket, and two meta pages that
  * point to the root. The file is never held in memory; its pages are generated in order on demand.
  */
-final class DatabaseFile {
+public final class DatabaseFile {
     private static final int PAGE_BYTES = 4096;
-    private static final int HEADER_BYTES = 16;
-    private static final int ELEMENT_BYTES = 16;
+    static final int HEADER_BYTES = 16;
+    static final int ELEMENT_BYTES = 16;
 
-    private static final int BRANCH = 1;
-    private static final int LEAF = 2;
+    static final int BRANCH = 1;
+    static final int LEAF = 2;
     private static final int META = 4;
     private static final int FREE_PAGES = 16;
 
-    private static final int MAGIC = 0xED0CDAED;
-    private static final int VERSION = 2;
+    static final int MAGIC = 0xED0CDAED;
+    static final int VERSION = 2;
     private static final long FIRST_AFTER_META = 2;
 
     private final List<Bucket> buckets;
     private final FileLayout layout;
 
     /** @param buckets in the order of their names */
-    DatabaseFile(List<Bucket> buckets) {
+    public DatabaseFile(List<Bucket> buckets) {
         this.buckets = buckets;
         this.layout = writeTrees(page -> {}); // A dry run, because the meta pages depend on the pages that follow them.
     }
@@ -44,10 +44,10 @@ final class DatabaseFile {
      *
      * @param entries supplies all entries in key order; may be called repeatedly
      */
-    record Bucket(String name, Supplier<Iterator<Entry>> entries) {}
+    public record Bucket(String name, Supplier<Iterator<Entry>> entries) {}
 
     /** A key with its value. */
-    record Entry(ByteString key, ByteString value) {}
+    public record Entry(ByteString key, ByteString value) {}
 
     /** The root page of the bucket tree, and the total page count. */
     private record FileLayout(long root, long pages) {}
@@ -83,12 +83,13 @@ final class DatabaseFile {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    long bytes() {
+    /** Returns the size of the file. */
+    public long bytes() {
         return layout.pages() * PAGE_BYTES;
     }
 
     /** Generates the file's pages in order. */
-    void writeTo(Consumer<byte[]> pages) {
+    public void writeTo(Consumer<byte[]> pages) {
         pages.accept(meta(0));
         pages.accept(meta(1));
         writeTrees(pages);
@@ -109,7 +110,7 @@ final class DatabaseFile {
         return bytes;
     }
 
-    private static long fnv1a(byte[] bytes, int start, int end) {
+    static long fnv1a(byte[] bytes, int start, int end) {
         long hash = 0xcbf29ce484222325L;
         for (int i = start; i < end; i++) {
             hash = (hash ^ (bytes[i] & 0xff)) * 0x100000001b3L;

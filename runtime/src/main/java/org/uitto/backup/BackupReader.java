@@ -6,6 +6,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UTFDataFormatException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -118,7 +119,11 @@ final class BackupReader {
             }
             try {
                 isEnd = dispatch(kind, body);
-            } catch (IllegalArgumentException | BufferUnderflowException | KryoException | EOFException e) {
+            } catch (IllegalArgumentException
+                    | BufferUnderflowException
+                    | KryoException
+                    | EOFException
+                    | UTFDataFormatException e) {
                 throw corrupt(String.valueOf(e.getMessage()), e);
             }
             offset += BackupFormat.RECORD_HEADER_BYTES + body.length + BackupFormat.CHECKSUM_BYTES;

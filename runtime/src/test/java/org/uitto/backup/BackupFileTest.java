@@ -120,6 +120,17 @@ class BackupFileTest {
     }
 
     @Test
+    void rejectsAMalformedNameWithAValidChecksum() throws IOException {
+        Path file = folder.resolve("malformed");
+        try (BackupWriter writer =
+                BackupWriter.create(file, new BackupLabel(1, "test", Instant.EPOCH, Optional.empty()))) {
+            writer.record(BackupFormat.GROUP, new byte[] {0, 1, (byte) 0xff});
+
+            assertThrows(UnusableBackupException.class, writer::finish);
+        }
+    }
+
+    @Test
     void rejectsATruncatedFileAndTrailingBytes() throws IOException {
         byte[] bytes = Files.readAllBytes(fullBackup("whole"));
         Path cut = folder.resolve("cut");

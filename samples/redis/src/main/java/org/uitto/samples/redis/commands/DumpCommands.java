@@ -11,6 +11,7 @@ import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.Keyspace;
+import org.uitto.samples.redis.types.RedisSortedSet;
 import org.uitto.samples.redis.types.RedisString;
 import org.uitto.samples.redis.types.RedisType;
 import org.uitto.samples.redis.types.Stream;
@@ -119,6 +120,9 @@ final class DumpCommands {
                     : new RdbDecoder(call).read(new DumpReader(dump.slice(0, end)));
             if (value.bytes() == 0 && !(value instanceof RedisString) && !(value instanceof Stream)) {
                 throw new IllegalArgumentException("The DUMP payload contains an empty collection, which is invalid");
+            } else if (value instanceof RedisSortedSet set
+                    && Double.isNaN(set.inOrder().at(set.size() - 1).getKey().score())) { // NaN sorts last.
+                throw new IllegalArgumentException("The DUMP payload contains a score that is not a number");
             }
             return value;
         } catch (KryoException

@@ -53,6 +53,9 @@ final class DumpReader {
     }
 
     private Bytes raw(int count) {
+        if (count < 0 || count > bytes.remaining()) {
+            throw new IllegalArgumentException("Invalid length " + count);
+        }
         byte[] taken = new byte[count];
         bytes.get(taken);
         return Bytes.wrap(taken);
@@ -87,7 +90,7 @@ final class DumpReader {
 
     /** Decompresses LZF: literal runs and back references. */
     private static Bytes decompress(Bytes packed, long length) {
-        if (length > Math.min(packed.length() * 300L, StringCommands.MAX_BYTES)) {
+        if (length < 0 || length > Math.min(packed.length() * 300L, StringCommands.MAX_BYTES)) {
             throw new IllegalArgumentException("Invalid uncompressed length");
         }
         byte[] all = new byte[(int) length];
@@ -136,7 +139,7 @@ final class DumpReader {
             return raw((first & 0x0f) << 8 | oneByte());
         }
         return switch (first) {
-            case 0xf0 -> raw(Math.min(bytes.getInt(), bytes.remaining()));
+            case 0xf0 -> raw(bytes.getInt());
             case 0xf1 -> Bytes.of(bytes.getShort());
             case 0xf2 -> Bytes.of(oneByte() | oneByte() << 8 | bytes.get() << 16);
             case 0xf3 -> Bytes.of(bytes.getInt());

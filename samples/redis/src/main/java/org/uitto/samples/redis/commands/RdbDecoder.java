@@ -84,6 +84,9 @@ final class RdbDecoder {
     /** Returns the members of an intset, whose header gives the element width. */
     private static List<Bytes> numbers(Bytes packed) {
         int size = packed.at(0);
+        if (size != Short.BYTES && size != Integer.BYTES && size != Long.BYTES) {
+            throw new IllegalArgumentException("Invalid intset width " + size);
+        }
         List<Bytes> all = new ArrayList<>();
         for (int start = 8; start < packed.length(); start += size) {
             long number = (byte) packed.at(start + size - 1);
@@ -117,6 +120,9 @@ final class RdbDecoder {
         }
         long length = dump.length();
         StreamId last = id(dump);
+        if (last.isBefore(stream.last())) {
+            throw new IllegalArgumentException("The last id of the stream is lower than that of an entry");
+        }
         if (isNewer) {
             id(dump); // Skip the first id, which follows from the entries.
         }
@@ -146,6 +152,9 @@ final class RdbDecoder {
                 fields.add(packed.get(i++));
             }
             if ((flags & DELETED) == 0) {
+                if (!stream.last().isBefore(id)) {
+                    throw new IllegalArgumentException("Entry " + id + " is out of order");
+                }
                 stream = stream.plus(
                         new StreamNode.Entry(id, fields),
                         call.setting(ReplicatedConfig.STREAM_NODE_MAX_ENTRIES),

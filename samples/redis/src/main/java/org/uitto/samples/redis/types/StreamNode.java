@@ -107,11 +107,13 @@ public record StreamNode(List<Entry> entries, StreamId last, int deleted, long b
         int deleted = input.readVarInt(true);
         long bytes = input.readVarLong(true);
         int count = BytesCodec.readCount(input);
-        StreamNode node = of(readEntry(input));
+        StreamNode first = of(readEntry(input));
+        List<Entry> entries = new ArrayList<>(first.entries);
         for (int i = 1; i < count; i++) {
-            node = node.plus(readEntry(input));
+            entries.add(
+                    first.plus(readEntry(input)).entries.get(1)); // Shares the field names without copying all entries.
         }
-        return new StreamNode(node.entries, last, deleted, bytes);
+        return new StreamNode(entries, last, deleted, bytes);
     }
 
     private static Entry readEntry(Input input) {

@@ -79,6 +79,21 @@ class DumpCommandsTest {
         assertEquals(expected, redis.lines(query));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "intset of width 0, 0b0a00000000010000000100",
+        "negative listpack length, 140b000000000000f0ffffffff",
+        "negative uncompressed length, 00c30181ffffffffffffffff00",
+        "NaN score, 05010161000000000000f87f",
+        "stream entries out of order, 1301100000000000000001000000000000000128000000000000020100010101816102000102010101000181610204010201000100018161020401ff020901010100000200",
+        "stream entry after the last id, 1301100000000000000001000000000000000128000000000000020100010101816102000102010001000181610204010201050100018161020401ff020201010100000200"
+    })
+    void rejectsAnInvalidPayload(String fault, String content) {
+        Bytes dump = withChecksum(Bytes.wrap(HexFormat.of().parseHex(content + "0a00")));
+
+        assertEquals("ERR Bad data format", CommandRunner.show(restore("k", dump)), fault);
+    }
+
     @Test
     void rejectsMisorderedAndEmptyCollections() {
         redis.lines("SADD k a b");

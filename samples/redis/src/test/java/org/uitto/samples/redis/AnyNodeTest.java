@@ -169,7 +169,11 @@ class AnyNodeTest {
 
     @Test
     void aFollowerNotifiesItsSubscribersOfExpiredKeys() throws InterruptedException {
-        with(follower(), client -> client.configSet("notify-keyspace-events", "Ex"));
+        Map<String, String> flags = with(follower(), client -> {
+            client.configSet("notify-keyspace-events", "Ex");
+            return client.configGet("notify-keyspace-events");
+        });
+        assertEquals(Map.of("notify-keyspace-events", "xE"), flags);
         BlockingQueue<String> messages = subscribe(follower(), "__keyevent@0__:expired");
 
         with(leader(), client -> client.set("session", "ann", new SetParams().px(1)));

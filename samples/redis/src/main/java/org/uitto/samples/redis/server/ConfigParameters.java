@@ -52,6 +52,13 @@ final class ConfigParameters {
                         () -> connections.keepaliveSeconds,
                         value -> connections.keepaliveSeconds = (int) value));
         storeBytes = settings.storeBytes();
+        BusyScriptGuard busy = server.busy();
+        for (String name : List.of("busy-reply-threshold", "lua-time-limit")) {
+            adjustable.put(
+                    name,
+                    new Adjustable(
+                            0, Long.MAX_VALUE, () -> busy.thresholdMillis, value -> busy.thresholdMillis = value));
+        }
         fixed.put("maxmemory", "");
         fixed.put("maxmemory-policy", "noeviction");
         fixed.put("maxclients", Integer.toString(settings.maxClients()));

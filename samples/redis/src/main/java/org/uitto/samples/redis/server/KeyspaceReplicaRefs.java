@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.replicated.Consistency;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.commands.InternalCommands;
 import org.uitto.samples.redis.protocol.Bytes;
@@ -97,6 +98,17 @@ final class KeyspaceReplicaRefs {
         return CompletableFuture.allOf(groups.stream()
                 .map(group -> ask(group.number, "", List.of()).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Runs a task on the server's thread once the local replica of the first group is up to date, or that has timed out. */
+    void whenCaughtUp(Runnable task) {
+        CompletionStage<Answers> read = Raft.get(system)
+                .<Task, Answers>read(
+                        Slots.nameOf(0),
+                        Consistency.linearizable(),
+                        replyTo -> new ReplicatedRedis.Execute("", List.of(), replyTo),
+                        REQUEST_TIMEOUT);
+        CompletionStage<?> unused = read.whenComplete((answers, failure) -> server.execute(task));
     }
 
     private CompletionStage<Answers> ask(int group, String from, List<Request> requests) {

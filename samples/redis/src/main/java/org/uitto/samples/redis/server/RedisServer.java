@@ -54,6 +54,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
     private final Statistics statistics = new Statistics();
     private final RunningScripts runningScripts = new RunningScripts();
+    private final BusyScriptGuard busy = new BusyScriptGuard(runningScripts);
     private final SentinelCommands sentinel;
     private boolean isInterpreterLoaded;
 
@@ -73,6 +74,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         ConnectionCommands.addTo(local, this, settings);
         TransactionCommands.addTo(local, this);
         channels.addTo(local);
+        busy.addTo(local);
         this.sentinel = new SentinelCommands(this, settings);
         sentinel.addTo(local);
         ServerCommands.addTo(local, this, clock, settings);
@@ -300,6 +302,10 @@ final class RedisServer implements ConnectionAcceptor.Listener {
             isInterpreterLoaded = true;
             ScriptCommands.warmUp(new GroupScriptHost(this, settings, 0));
         }
+    }
+
+    BusyScriptGuard busy() {
+        return busy;
     }
 
     RunningScripts runningScripts() {

@@ -27,6 +27,8 @@ final class Router {
     private final ChannelCommands channels;
     private final PendingRequests requests;
     private final Statistics statistics;
+    private final BusyScriptGuard busy;
+    private final RedisServer server;
     private final KeyspaceReplicaRefs store;
     private final ScatterGather scatterGather;
     private final Runnable interpreterLoader;
@@ -34,7 +36,9 @@ final class Router {
     Router(RedisServer server, LocalCommands local) {
         this.commands = server.commands();
         this.interpreterLoader = server::loadInterpreter;
+        this.server = server;
         this.local = local;
+        this.busy = server.busy();
         this.cluster = server.cluster();
         this.channels = server.channels();
         this.requests = server.requests();
@@ -64,6 +68,7 @@ final class Router {
                 interpreterLoader.run();
             }
             ConnectionCommands.checkIsAllowed(client, command);
+            busy.check(client, command);
             if (client.transaction != null && command.has(Command.Flag.NO_MULTI)) {
                 throw new RedisError("ERR Command not allowed inside a transaction");
             }
@@ -147,6 +152,22 @@ final class Router {
                 client.stalledOn = pending;
             }
         }
+        if (stored != null && command.name().equals(InternalCommands.CONFIG_SET)) {
+            awaitLocalReplica(client);
+        }
+    }
+
+    /** Stalls a client until this node's replica has its writes, because {@code CONFIG GET} reads from that replica. */
+    private void awaitLocalReplica(Client client) {
+        PendingRequest barrier = new PendingRequest(client);
+        barrier.isSilent = true;
+        barrier.whenFirst = () -> store.whenCaughtUp(() -> {
+            barrier.reply = Reply.OK;
+            client.stalledOn = null;
+            server.resume(client);
+        });
+        client.pending.add(barrier);
+        client.stalledOn = barrier;
     }
 
     /** Returns the command that the store must run; null for a local command. */

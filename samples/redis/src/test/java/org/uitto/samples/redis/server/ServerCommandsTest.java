@@ -2,11 +2,13 @@ package org.uitto.samples.redis.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.samples.redis.BlockingCalls;
 import org.uitto.samples.redis.EmbeddedRedis;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -201,5 +204,26 @@ class ServerCommandsTest {
                 ask("LATENCY HISTOGRAM lcs").toString().matches("\\[lcs, \\[calls, 1, histogram_usec, \\[\\d+, 1]]]"));
         assertEquals(1L, ask("LATENCY RESET command"));
         assertEquals(List.of(), ask("LATENCY HISTORY command"));
+    }
+
+    @Test
+    void refusesCommandsDuringALongScriptUntilItIsKilled() throws InterruptedException {
+        ask("CONFIG SET busy-reply-threshold 1");
+        CompletableFuture<String> failure = BlockingCalls.call(() -> {
+            try (Jedis other = new Jedis(redis.uri(), TIMEOUT_MILLIS)) {
+                return assertThrows(JedisDataException.class, () -> other.eval("while true do end"))
+                        .toString();
+            }
+        });
+        while (ask("PING").equals("PONG")) {
+            TimeUnit.MILLISECONDS.sleep(1);
+        }
+
+        assertEquals("OK", ask("MULTI"));
+        assertTrue(ask("EXEC").toString().startsWith("EXECABORT Transaction discarded because of: BUSY"));
+        assertEquals("OK", ask("SCRIPT KILL"));
+
+        assertTrue(failure.join().contains("Script killed"), failure::join);
+        assertEquals("OK", ask("CONFIG SET busy-reply-threshold 5000"));
     }
 }

@@ -81,6 +81,11 @@ public final class EtcdCommand extends ServiceCommand {
     }
 
     @Override
+    protected boolean storesUsers() {
+        return true;
+    }
+
+    @Override
     protected ServingNode start(Config settings, String atHost, int atPort) {
         return EmbeddedEtcd.start(settings, atHost, atPort).node();
     }

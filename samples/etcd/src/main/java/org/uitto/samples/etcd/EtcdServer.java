@@ -2,6 +2,7 @@ package org.uitto.samples.etcd;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.typesafe.config.Config;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -21,6 +22,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +34,7 @@ import org.uitto.samples.etcd.auth.Tokens;
 import org.uitto.samples.etcd.metrics.GrpcMetrics;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ReplicaHaltDetector;
+import org.uitto.tools.server.ServiceSettings;
 import org.uitto.tools.server.ServingNode;
 
 /** Serves etcd's API on one node. Stops with its actor system. */
@@ -103,10 +106,31 @@ final class EtcdServer {
         }
         try {
             stopOnShutdown(system, builder.build().start(), negotiator);
+            node.caughtUp()
+                    .thenAcceptAsync(
+                            state -> exposureWarnings(
+                                            system.settings().config(),
+                                            address.getHostString(),
+                                            settings.moreListenAddresses(),
+                                            state.auth().isEnabled())
+                                    .forEach(system.log()::warn),
+                            executor);
             return new ReplicaHaltDetector(system, node::queryStatus, node.caughtUp());
         } catch (IOException e) {
             throw ServingNode.cannotListen("an etcd", address, e);
         }
+    }
+
+    /** Returns a warning for each listen address at which other machines can use the store without authentication. */
+    static List<String> exposureWarnings(Config config, String host, List<Contact> more, boolean hasUsers) {
+        ServiceSettings service = new ServiceSettings(config, "uitto-etcd");
+        return hasUsers
+                ? List.of()
+                : Stream.concat(Stream.of(host), more.stream().map(Contact::host))
+                        .flatMap(each -> service.exposureWarning(each).stream())
+                        .distinct()
+                        .map(warning -> warning + " Or enable users, see docs/services/etcd-authentication.md.")
+                        .toList();
     }
 
     /** Serves only the plain HTTP endpoints, without TLS, for probes and scrapes that have no client certificate. */

@@ -122,6 +122,11 @@ public abstract class ServiceCommand implements Callable<Integer> {
     /** Returns each node's configured client address, and rejects invalid ones. */
     protected abstract Map<String, Contact> addresses(Config settings);
 
+    /** Returns whether the service's data can require authentication, so that it must warn of an open port itself. */
+    protected boolean storesUsers() {
+        return false;
+    }
+
     /** Starts a node, and returns once it is serving. */
     protected abstract ServingNode start(Config settings, String atHost, int atPort);
 
@@ -138,7 +143,11 @@ public abstract class ServiceCommand implements Callable<Integer> {
         Contact address =
                 addresses(settings).getOrDefault(settings.getString("uitto.node"), new Contact(LOOPBACK, defaultPort));
         String atHost = host == null ? address.host() : host;
-        new ServiceSettings(settings, "uitto-" + name).exposureWarning(atHost).ifPresent(this::warn);
+        if (!storesUsers()) {
+            new ServiceSettings(settings, "uitto-" + name)
+                    .exposureWarning(atHost)
+                    .ifPresent(this::warn);
+        }
         try (ServingNode node = start(settings, atHost, port == null ? address.port() : port)) {
             if (isUpgrading) {
                 node.upgrade();

@@ -80,6 +80,9 @@ public final class KeyspaceNotifier {
             "bitop",
             "sort");
 
+    /** The commands for which Redis reports a replaced key as new. */
+    private static final Set<String> RECREATING = Set.of("rename", "copy", "restore");
+
     private static final List<String> ZADD_OPTIONS = List.of("NX", "XX", "GT", "LT", "CH", "INCR");
 
     private final CommandInvocation call;
@@ -165,7 +168,7 @@ public final class KeyspaceNotifier {
     }
 
     private void created(Access change) {
-        if (change.before == null) {
+        if (change.before == null || RECREATING.contains(call.name())) {
             publish('n', "new", change);
         }
     }

@@ -25,6 +25,7 @@ class KeyspaceNotifierTest {
             SET k 1 EX 5             | GETEX k PERSIST             | persist k
             SET k 1                  | DECR k                      | incrby k
             SET k 1                  | RENAME k j                  | new j, rename_from k, rename_to j
+            MSET k 1 j 2             | COPY k j REPLACE            | new j, copy_to j
             SET k 1                  | SETNX k 2                   | ''
             SET k 1                  | LPUSH k 2                   | ''
             SET k 1                  | MGET k j                    | keymiss j

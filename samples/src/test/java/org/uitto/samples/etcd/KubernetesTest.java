@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LocalCluster;
 
@@ -49,7 +50,8 @@ class KubernetesTest {
     private final AtomicBoolean isWriting = new AtomicBoolean(true);
 
     @Test
-    void losesNoAcknowledgedObjectWhenTheLeaderIsKilled(@TempDir Path folder) throws Exception {
+    void losesNoAcknowledgedObjectWhenTheLeaderIsKilled(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws Exception {
         assumeTrue(Kubernetes.isInstalled(), Kubernetes.MISSING);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try (EtcdProcesses nodes = EtcdProcesses.start();
@@ -61,28 +63,26 @@ class KubernetesTest {
             await(() -> podCount(kubernetes) == 3);
             String before =
                     kubernetes.get(CONFIG_MAPS).at("/metadata/resourceVersion").asText();
-            try (Stream<String> watch = kubernetes.lines(CONFIG_MAPS + "?watch=1&resourceVersion=" + before)) {
-                List<Future<Boolean>> writers = Stream.generate(() -> threads.submit(() -> write(kubernetes)))
-                        .limit(WRITERS)
-                        .toList();
-                await(() -> acknowledged.size() >= OBJECTS_PER_PHASE);
+            List<Future<Boolean>> writers = Stream.generate(() -> threads.submit(() -> write(kubernetes)))
+                    .limit(WRITERS)
+                    .toList();
+            await(() -> acknowledged.size() >= OBJECTS_PER_PHASE);
 
-                String leader = nodes.leader();
-                nodes.kill(leader);
+            String leader = nodes.leader();
+            nodes.kill(leader);
 
-                int atKill = acknowledged.size();
-                await(() -> acknowledged.size() >= atKill + OBJECTS_PER_PHASE);
-                isWriting.set(false);
-                for (Future<Boolean> writer : writers) {
-                    writer.get();
-                }
-                for (String node : LocalCluster.NODES) {
-                    if (!node.equals(leader)) {
-                        assertEquals(Set.of(), missingFrom(storedNames(nodes.endpoint(node))), node);
-                    }
-                }
-                assertEachIsAddedOnce(watch.iterator());
+            int atKill = acknowledged.size();
+            await(() -> acknowledged.size() >= atKill + OBJECTS_PER_PHASE);
+            isWriting.set(false);
+            for (Future<Boolean> writer : writers) {
+                writer.get();
             }
+            for (String node : LocalCluster.NODES) {
+                if (!node.equals(leader)) {
+                    assertEquals(Set.of(), missingFrom(storedNames(nodes.endpoint(node))), node);
+                }
+            }
+            assertEachIsAddedOnce(kubernetes, before);
             await(() -> kubernetes.status("PATCH", DEPLOYMENTS + "/web", "{\"spec\":{\"replicas\":10}}") == 200);
             await(() -> podCount(kubernetes) == 10);
             assertListsComeFromTheWatchCache(kubernetes);
@@ -118,12 +118,23 @@ class KubernetesTest {
         }
     }
 
-    private void assertEachIsAddedOnce(Iterator<String> watch) throws Exception {
+    /**
+     * The watch cache has these events only if its own watch has continued across the failover. kube-apiserver may close a
+     * client's watch at any time, and the client then resumes it.
+     */
+    private void assertEachIsAddedOnce(Kubernetes kubernetes, String since) throws Exception {
         Set<String> added = new HashSet<>();
+        String version = since;
         while (!added.containsAll(acknowledged)) {
-            JsonNode event = Kubernetes.JSON.readTree(watch.next());
-            assertEquals("ADDED", event.path("type").asText(), event::toString);
-            assertTrue(added.add(event.at("/object/metadata/name").asText()), event::toString);
+            try (Stream<String> lines = kubernetes.lines(CONFIG_MAPS + "?watch=1&resourceVersion=" + version)) {
+                Iterator<String> watch = lines.iterator();
+                while (!added.containsAll(acknowledged) && watch.hasNext()) {
+                    JsonNode event = Kubernetes.JSON.readTree(watch.next());
+                    assertEquals("ADDED", event.path("type").asText(), event::toString);
+                    assertTrue(added.add(event.at("/object/metadata/name").asText()), event::toString);
+                    version = event.at("/object/metadata/resourceVersion").asText();
+                }
+            }
         }
     }
 

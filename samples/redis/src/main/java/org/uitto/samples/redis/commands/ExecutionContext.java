@@ -55,6 +55,7 @@ public final class ExecutionContext {
     private Keyspace state;
     private int number;
     private int database;
+    private int runningCommands;
     private boolean isResp3;
     private boolean hasUsedVersion3;
 
@@ -108,6 +109,7 @@ public final class ExecutionContext {
         int selected = database;
         int touchedBefore = touched.size();
         int changesBefore = changes.size();
+        runningCommands++;
         try {
             Command command = commands.of(arguments);
             CommandInvocation call = new CommandInvocation(this, command, hasWaited, arguments);
@@ -130,7 +132,14 @@ public final class ExecutionContext {
             return failure instanceof RedisError refusal
                     ? refusal.reply()
                     : new Reply.Error("ERR internal error: " + failure);
+        } finally {
+            runningCommands--;
         }
+    }
+
+    /** Returns whether a script has called the current command. Unknown in a replay, so only a reply may depend on it. */
+    boolean isInScript() {
+        return runningCommands > 1;
     }
 
     public CommandTable commands() {

@@ -86,8 +86,9 @@ public final class SortCommands {
         Keyspace.Entry entry = call.entry(call.arg(1));
         List<Bytes> elements = entry == null ? new ArrayList<>() : elements(entry.value());
         boolean isUnsorted = by != null && starIndex(by) < 0;
-        if (isUnsorted && target != null && entry != null && entry.value() instanceof RedisSet) {
-            isUnsorted = false; // A stored result must have a deterministic order.
+        boolean needsOrder = target != null || call.context().isInScript();
+        if (isUnsorted && needsOrder && entry != null && entry.value() instanceof RedisSet) {
+            isUnsorted = false; // As in Redis, the result must not depend on hashes.
             isByText = true;
             by = null;
         }

@@ -10,7 +10,7 @@ import org.luaj.vm2.LuaValue;
  * Enforces the {@link ScriptLimits} of one run. All code that loops or allocates for a script reports here first.
  *
  * <p>Garbage does not count: when the reported allocations could exceed the limit, the reachable values are measured. Time is CPU time,
- * so that a garbage collection or a busy machine does not fail a script.
+ * so that a garbage collection or a busy machine does not fail a short script.
  */
 final class ResourceMeter {
     /** The estimated size of a table entry with its key and value objects. */
@@ -33,7 +33,8 @@ final class ResourceMeter {
     private final ScriptLimits limits;
     private LongSupplier reachableBytes = () -> 0;
     private long stepsUntilCheck = STEPS_PER_CHECK;
-    private long lastClockReadNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
+    private long lastClockReadNanos = startNanos;
     private volatile boolean isKilled;
     private long startCpuNanos = -1;
     private long bytesUntilMeasurement;
@@ -87,12 +88,18 @@ final class ResourceMeter {
         long cpuNanos = hasCpuClock ? THREADS.getCurrentThreadCpuTime() : now;
         if (startCpuNanos == -1) {
             startCpuNanos = cpuNanos;
-        } else if (cpuNanos - startCpuNanos > limits.time().toNanos()) {
+        } else if (isOverTime(cpuNanos - startCpuNanos, now - startNanos)) {
             throw new ScriptException(
                     ScriptException.Kind.TIME_LIMIT,
                     "Script exceeded the time limit of " + limits.time().toMillis()
                             + " ms (uitto-redis.scripts.time-limit)");
         }
+    }
+
+    /** On a busy machine the elapsed time decides about an election, so it also ends a script that has had a fifth of its CPU time. */
+    private boolean isOverTime(long cpuNanos, long elapsedNanos) {
+        long limitNanos = limits.time().toNanos();
+        return cpuNanos > limitNanos || (cpuNanos > limitNanos / 5 && elapsedNanos > limitNanos * 3 / 2);
     }
 
     /** Reports an allocation that the script's variables will reach. */

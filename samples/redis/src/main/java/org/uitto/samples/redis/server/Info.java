@@ -102,8 +102,14 @@ final class Info {
                 maxmemory_human:%s
                 maxmemory_policy:noeviction
                 lazyfree_pending_objects:0
+                number_of_cached_scripts:%s
                 """.formatted(
-                used, humanReadable(used), runtime.totalMemory() - runtime.freeMemory(), max, humanReadable(max));
+                        used,
+                        humanReadable(used),
+                        runtime.totalMemory() - runtime.freeMemory(),
+                        max,
+                        humanReadable(max),
+                        server.store().latest(0).scripts().size());
     }
 
     private static String humanReadable(long bytes) {

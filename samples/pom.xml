@@ -135,6 +135,12 @@
       <version>${lettuce.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson</artifactId>
+      <version>${redisson.version}</version>
+      <scope>test</scope>
+    </dependency>
 
     <!-- A client of etcd. -->
     <dependency>

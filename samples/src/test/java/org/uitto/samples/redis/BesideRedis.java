@@ -110,16 +110,20 @@ final class BesideRedis implements AutoCloseable {
 
     private int startRedis(String... more) throws IOException {
         int port = LoopbackPorts.one();
-        Path data = Files.createDirectory(folder.resolve("redis-" + port));
+        servers.add(startRedis(port, Files.createDirectory(folder.resolve("redis-" + port)), more));
+        return port;
+    }
+
+    /** Starts Debian's Redis with {@code appendfsync always}. */
+    static Process startRedis(int port, Path data, String... more) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("redis-server", "--bind", EmbeddedRedis.LOOPBACK, "--port", "" + port));
         command.addAll(
                 List.of("--dir", data.toString(), "--appendonly", "yes", "--appendfsync", "always", "--save", ""));
         command.addAll(List.of(more));
-        servers.add(new ProcessBuilder(command)
+        return new ProcessBuilder(command)
                 .redirectOutput(data.resolve("log").toFile())
-                .start());
-        return port;
+                .start();
     }
 
     private static void turn(Contender contender, Load load) throws Exception {

@@ -59,7 +59,8 @@ public final class SegmentDurableStateStore<A>
         return states.delete(persistenceId, OptionalLong.of(revision));
     }
 
-    /** Deletes the state at its next revision.
+    /**
+     * Deletes the state at its next revision.
      *
      * @deprecated pass the revision, so that a concurrent update is detected
      */

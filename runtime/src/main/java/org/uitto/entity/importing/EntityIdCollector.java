@@ -1,57 +1,56 @@
 package org.uitto.entity.importing;
 
-import com.typesafe.config.Config;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 
 /** Collects the ids of the entities to import, and reports when the list may be incomplete. One step runs at a time. */
 final class EntityIdCollector {
+    private final ActorSystem<?> system;
     private final ImportPlan plan;
+    private final ImportProgress progress;
+    private final String plugin;
     private final Set<String> found = new LinkedHashSet<>();
 
     /** A persistence id without the prefix, for the error message if none has it. */
     private @Nullable String other;
 
-    private EntityIdCollector(ImportPlan plan) {
-        this.plan = plan;
+    /** A method of {@link JdbcTables} that lists a table. */
+    @FunctionalInterface
+    interface Table {
+        void list(org.apache.pekko.actor.ActorSystem system, String plugin, Consumer<String> ids);
     }
 
-    /** Returns the ids that the plugins know or the user has listed. */
-    static CompletionStage<List<String>> of(
-            ActorSystem<?> system,
-            SourceJournal journal,
-            SourceSnapshots snapshots,
-            ImportPlan plan,
-            ImportProgress progress) {
-        Config config = system.settings().config();
-        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        EntityIdCollector ids = new EntityIdCollector(plan);
-        boolean isJdbc = JdbcTables.isJdbc(config, journal.plugin());
-        CompletionStage<?> listed = isJdbc
-                ? CompletableFuture.runAsync(
-                        () -> JdbcTables.listJournal(system.classicSystem(), journal.plugin(), ids::add), blocking)
-                : CompletionStageConverter.of(system, journal.persistenceIds().runWith(Sink.foreach(ids::add), system))
-                        .exceptionally(failure -> {
-                            throw SourcePlugins.unavailable(journal.plugin(), failure);
-                        });
-        return listed.thenApplyAsync(
-                done -> {
-                    snapshots
-                            .plugin()
-                            .filter(store -> JdbcTables.isJdbc(config, store))
-                            .ifPresent(store -> JdbcTables.listSnapshots(system.classicSystem(), store, ids::add));
-                    return ids.checked(journal.plugin(), isJdbc, progress);
-                },
-                blocking);
+    /** @param plugin the read journal or the durable state store, for messages */
+    EntityIdCollector(ImportRun run, String plugin) {
+        this.system = run.system();
+        this.plan = run.plan();
+        this.progress = run.progress();
+        this.plugin = plugin;
+    }
+
+    /** Adds the persistence ids in a table of {@code jdbcPlugin}. */
+    CompletionStage<?> addTable(Table table, String jdbcPlugin) {
+        return CompletableFuture.runAsync(
+                () -> table.list(system.classicSystem(), jdbcPlugin, this::add),
+                system.dispatchers().lookup(DispatcherSelector.blocking()));
+    }
+
+    /** Adds the results of a query. */
+    CompletionStage<?> addAll(Source<String, ?> persistenceIds) {
+        return CompletionStageConverter.of(system, persistenceIds.runWith(Sink.foreach(this::add), system))
+                .exceptionally(failure -> {
+                    throw SourcePlugins.unavailable(plugin, failure);
+                });
     }
 
     private void add(String persistenceId) {
@@ -62,7 +61,12 @@ final class EntityIdCollector {
         }
     }
 
-    private List<String> checked(String plugin, boolean isExhaustive, ImportProgress progress) {
+    /**
+     * Returns the ids that were added or that the user has listed.
+     *
+     * @param isExhaustive whether the plugin is known to list every entity
+     */
+    List<String> checked(boolean isExhaustive) {
         if (plan.entityIds != null) {
             found.addAll(plan.entityIds);
         }

@@ -13,14 +13,13 @@ import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Imports entities from Pekko Cluster Sharding. It reads their events from the old journal and sends them to the
  * entities of a type, whose event handlers rebuild the states. An entity whose events were deleted is imported from its
- * latest snapshot and the events after it. Immutable.
+ * latest snapshot and the events after it. {@link #ofDurableState} imports durable states instead. Immutable.
  *
  * <p>An import is idempotent, and can be run again after an interruption or while the old application is still running:
  * each run resumes at the first event that an entity lacks. An entity that has persisted an event of its own accepts no
@@ -31,20 +30,20 @@ public final class EntityImport {
 
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> typeKey;
-    private final String readJournal;
+    private final String plugin;
     private final ImportPlan plan;
 
-    private EntityImport(ActorSystem<?> system, EntityTypeKey<?> typeKey, String readJournal, ImportPlan plan) {
+    private EntityImport(ActorSystem<?> system, EntityTypeKey<?> typeKey, String plugin, ImportPlan plan) {
         this.system = system;
         this.typeKey = typeKey;
-        this.readJournal = readJournal;
+        this.plugin = plugin;
         this.plan = plan;
     }
 
     private EntityImport with(Consumer<ImportPlan> change) {
         ImportPlan changed = plan.copy();
         change.accept(changed);
-        return new EntityImport(system, typeKey, readJournal, changed);
+        return new EntityImport(system, typeKey, plugin, changed);
     }
 
     /**
@@ -52,11 +51,29 @@ public final class EntityImport {
      * Cluster Sharding.
      *
      * @param system any actor system that can reach the entities and has the configuration of the old journal
-     * @param readJournal the id of the read journal plugin, such as {@code jdbc-read-journal}
+     * @param readJournal the id of the read journal plugin, such as {@code jdbc-read-journal} or {@code uitto.journal.query}
      */
     public static EntityImport of(ActorSystem<?> system, EntityTypeKey<?> typeKey, String readJournal) {
         Consumer<ImportOutcome> log = outcome -> LOG.info("Import of {}: {}", typeKey.name(), outcome);
         return new EntityImport(system, typeKey, readJournal, new ImportPlan(typeKey.name() + "|", log));
+    }
+
+    /**
+     * Like {@link #of}, for the entities of a {@code DurableStateBehavior}. Each gets its latest state and revision. The methods
+     * for snapshots apply to the states; those for events throw an {@link IllegalStateException}.
+     *
+     * @param stateStore the id of the durable state store plugin, such as {@code jdbc-durable-state-store} or
+     *     {@code uitto.journal.state}
+     */
+    public static EntityImport ofDurableState(ActorSystem<?> system, EntityTypeKey<?> typeKey, String stateStore) {
+        return of(system, typeKey, stateStore).with(changed -> changed.isDurableState = true);
+    }
+
+    private void requireEvents(String method) {
+        if (plan.isDurableState) {
+            throw new IllegalStateException(method + " does not apply to the import of durable states from " + plugin
+                    + ". To convert the states, use withSnapshotAdapter or translatingSnapshots.");
+        }
     }
 
     /** Sets a different prefix for the persistence ids. The rest of a persistence id is the entity id. */
@@ -70,6 +87,7 @@ public final class EntityImport {
      * @param translation maps an event to one, several or no events; must be deterministic
      */
     public EntityImport translating(Function<Object, ? extends Iterable<?>> translation) {
+        requireEvents("translating");
         return with(changed -> changed.translation = translation);
     }
 
@@ -80,6 +98,7 @@ public final class EntityImport {
      * @param adapter is called from several threads
      */
     public EntityImport withEventAdapter(EventAdapter<?, ?> adapter) {
+        requireEvents("withEventAdapter");
         @SuppressWarnings("unchecked") // An event of another class fails its entity with a ClassCastException.
         EventAdapter<?, Object> untyped = (EventAdapter<?, Object>) Objects.requireNonNull(adapter);
         return with(changed -> changed.eventAdapter = (event, manifest) ->
@@ -102,14 +121,16 @@ public final class EntityImport {
 
     /** Loads snapshots from {@code plugin} instead of the one in {@code pekko.persistence.snapshot-store.plugin}. */
     public EntityImport withSnapshotStore(String plugin) {
+        requireEvents("withSnapshotStore");
         return with(changed -> changed.snapshotStore = plugin);
     }
 
     /**
      * Replays events from the plugin that wrote them, such as {@code pekko.persistence.r2dbc.journal}. Unlike a query, it shows the
-     * manifests of event adapters. Not needed for a JDBC read journal whose {@code write-plugin} uses the same database.
+     * manifests of event adapters. Not needed for the embedded journal, or a JDBC read journal whose {@code write-plugin} uses the same database.
      */
     public EntityImport withWriteJournal(String plugin) {
+        requireEvents("withWriteJournal");
         return with(changed -> changed.writeJournal = plugin);
     }
 
@@ -151,6 +172,7 @@ public final class EntityImport {
      * event adapter that drops events. Otherwise such an entity is skipped.
      */
     public EntityImport withGaps() {
+        requireEvents("withGaps");
         return with(changed -> changed.hasGaps = true);
     }
 
@@ -176,10 +198,21 @@ public final class EntityImport {
     }
 
     private CompletionStage<ImportOutcome> run(boolean isLast) {
-        SourceJournal journal = new SourceJournal(system, readJournal, plan);
+        Function<ImportRun, ImportSource> source = startPlugins();
+        return unwrapFailure(ImportTarget.of(system, typeKey).thenCompose(target -> {
+            ImportRun run = new ImportRun(system, target, plan, new ImportProgress(), isLast);
+            return run.start(source.apply(run));
+        }));
+    }
+
+    private Function<ImportRun, ImportSource> startPlugins() {
+        if (plan.isDurableState) {
+            SourceStates states = new SourceStates(system, plugin, plan);
+            return run -> new StateImportSource(run, states);
+        }
+        SourceJournal journal = new SourceJournal(system, plugin, plan);
         SourceSnapshots snapshots = new SourceSnapshots(system, plan.snapshotStore);
-        return unwrapFailure(ImportTarget.of(system, typeKey)
-                .thenCompose(target -> new ImportRun(system, journal, snapshots, target, plan, isLast).start()));
+        return run -> EventImportSource.of(run, journal, snapshots);
     }
 
     /**
@@ -187,10 +220,7 @@ public final class EntityImport {
      * event of its own too early, or if its events were translated incorrectly.
      */
     public CompletionStage<Done> forget(String entityId) {
-        return unwrapFailure(ImportTarget.of(system, typeKey)
-                .thenCompose(
-                        target -> target.ask(entityId, replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo)))
-                .thenApply(forgotten -> Done.getInstance()));
+        return unwrapFailure(ImportTarget.of(system, typeKey).thenCompose(target -> target.forget(entityId)));
     }
 
     /** Returns a stage that fails with the unwrapped cause, like an ask. */

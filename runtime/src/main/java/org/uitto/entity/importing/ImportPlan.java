@@ -13,6 +13,9 @@ final class ImportPlan {
 
     Consumer<ImportOutcome> progress;
 
+    /** Whether the plugin is a durable state store rather than a read journal. */
+    boolean isDurableState;
+
     /** The number of entities that are imported at a time. */
     int parallelism = 64;
 
@@ -51,6 +54,7 @@ final class ImportPlan {
 
     ImportPlan copy() {
         ImportPlan copy = new ImportPlan(source, progress);
+        copy.isDurableState = isDurableState;
         copy.parallelism = parallelism;
         copy.hasGaps = hasGaps;
         copy.eventAdapter = eventAdapter;

@@ -1,6 +1,7 @@
 package org.uitto.entity.importing;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -9,43 +10,37 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.EntityCommand.Import;
+import org.uitto.entity.ImportAnswer;
 
 /**
- * One pass over all entities of a type in the old journal.
+ * One pass over all entities of a type in the old store.
  *
  * @param isLast whether the old application has stopped, so that timers start
  */
-record ImportRun(
-        ActorSystem<?> system,
-        SourceJournal journal,
-        SourceSnapshots snapshots,
-        ImportTarget target,
-        ImportPlan plan,
-        boolean isLast) {
+record ImportRun(ActorSystem<?> system, ImportTarget target, ImportPlan plan, ImportProgress progress, boolean isLast) {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
-    CompletionStage<ImportOutcome> start() {
-        ImportProgress progress = new ImportProgress();
-        ImportTranslator translator = new ImportTranslator(plan, journal, progress);
+    CompletionStage<ImportOutcome> start(ImportSource source) {
         Cancellable reporting = system.scheduler()
                 .scheduleAtFixedRate(
                         PROGRESS_INTERVAL,
                         PROGRESS_INTERVAL,
                         () -> plan.progress.accept(progress.outcome()),
                         system.executionContext());
-        return EntityIdCollector.of(system, journal, snapshots, plan, progress)
+        return source.entityIds()
                 .thenCompose(ids -> CompletionStageConverter.of(
                         system,
                         Source.from(ids)
-                                .mapAsyncUnordered(plan.parallelism, id -> transfer(id, translator, progress))
+                                .mapAsyncUnordered(plan.parallelism, id -> transfer(source, id))
                                 .runWith(Sink.ignore(), system)))
                 .whenComplete((done, failure) -> reporting.cancel())
                 .thenApply(done -> progress.outcome());
     }
 
-    private CompletionStage<Done> transfer(String entityId, ImportTranslator translator, ImportProgress progress) {
-        return CompletableFuture.completedFuture(new SingleEntityImporter(this, entityId, translator, progress))
-                .thenCompose(SingleEntityImporter::start)
+    private CompletionStage<Done> transfer(ImportSource source, String entityId) {
+        return CompletableFuture.completedFuture(entityId)
+                .thenCompose(source::transfer)
                 .handle((done, failure) -> {
                     if (failure == null) {
                         progress.complete();
@@ -56,6 +51,29 @@ record ImportRun(
                     }
                     return Done.getInstance();
                 });
+    }
+
+    /** Returns how far an entity has been imported, and whether it accepts more. */
+    CompletionStage<ImportAnswer> position(String entityId) {
+        return ask(entityId, new ImportBatch(0, List.of(), false));
+    }
+
+    /** Sends a batch. Fails with an {@link EntitySkippedException} if the entity does not accept it. */
+    CompletionStage<Done> send(String entityId, ImportBatch batch) {
+        return ask(entityId, batch).thenApply(reply -> {
+            if (reply.upTo() != batch.upTo()) {
+                throw new EntitySkippedException(
+                        reply.refusal().orElse("Another import of this entity is running concurrently."));
+            }
+            return Done.getInstance();
+        });
+    }
+
+    private CompletionStage<ImportAnswer> ask(String entityId, ImportBatch batch) {
+        return target.ask(
+                entityId,
+                replyTo -> new Import<>(
+                        entityId, plan.source, batch.after(), batch.events(), batch.isEnd() && isLast, replyTo));
     }
 
     private static String reason(Throwable cause) {

@@ -2,20 +2,26 @@ package org.uitto.entity.importing;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityGroup;
+import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ImportAnswer;
 import org.uitto.replicated.ReplicationException.Rejected;
@@ -29,6 +35,8 @@ final class ImportTarget {
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    private static final int PAGE_IDS = 1_000;
 
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> key;
@@ -70,6 +78,33 @@ final class ImportTarget {
                 system,
                 () -> CompletionStageConverter.of(
                         system, AskPattern.ask(group, command::apply, timeout(system), system.scheduler())),
+                System.nanoTime());
+    }
+
+    /** Deletes an entity and its import position. */
+    CompletionStage<Done> forget(String entityId) {
+        return ask(entityId, replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo))
+                .thenApply(forgotten -> Done.getInstance());
+    }
+
+    /** Returns the ids of the entities that exist. */
+    Source<String, NotUsed> entityIds() {
+        return Source.lazyCompletionStage(() -> page(Optional.empty()))
+                .flatMapConcat(first -> Source.single(first).concat(Source.unfoldAsync(first, this::pageAfter)))
+                .mapConcat(EntityPage::entityIds)
+                .mapMaterializedValue(any -> NotUsed.getInstance());
+    }
+
+    private CompletionStage<Optional<Pair<EntityPage, EntityPage>>> pageAfter(EntityPage previous) {
+        return previous.next().isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : page(previous.next()).thenApply(page -> Optional.of(Pair.create(page, page)));
+    }
+
+    private CompletionStage<EntityPage> page(Optional<String> after) {
+        return withRetries(
+                system,
+                () -> ClusterSharding.get(system).entityIds(key, after, PAGE_IDS, timeout(system)),
                 System.nanoTime());
     }
 

@@ -2,7 +2,12 @@ package org.uitto.entity.importing;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.uitto.entity.ImportedState;
+import org.uitto.entity.OldEvent;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
 
 /** Applies the typed adapters and the translations of an import, and detects an adapter that the user did not pass. Thread-safe. */
 final class ImportTranslator {
@@ -15,14 +20,10 @@ final class ImportTranslator {
     /** Whether a classic adapter or a translation may already do what a manifest calls for. */
     private final boolean mayBeAdapted;
 
-    ImportTranslator(ImportPlan plan, SourceJournal journal, ImportProgress progress) {
+    ImportTranslator(ImportPlan plan, boolean hasClassicAdapters, ImportProgress progress) {
         this.plan = plan;
         this.progress = progress;
-        this.mayBeAdapted = plan.translation != null || journal.hasClassicAdapters();
-        if (!journal.showsManifests()) {
-            progress.warn(journal.plugin() + " does not show whether events need a typed event adapter."
-                    + " Name the plugin that wrote them with withWriteJournal.");
-        }
+        this.mayBeAdapted = plan.translation != null || hasClassicAdapters;
     }
 
     /** Returns the events that {@code stored} becomes: one, several or none. */
@@ -49,8 +50,21 @@ final class ImportTranslator {
         return events;
     }
 
-    /** Returns the state that a stored snapshot becomes. */
-    Object state(Object snapshot) {
+    /** Returns the imported form of a stored snapshot or durable state. */
+    OldEvent state(ActorSystem<?> system, long sequenceNr, Object snapshot) {
+        ImportedState state = new ImportedState(convert(snapshot));
+        try {
+            KryoCodec.get(system).rest(state);
+        } catch (KryoSerializationException e) {
+            throw new EntitySkippedException(
+                    "Its snapshot, a " + state.state().getClass().getName()
+                            + ", cannot be stored. Convert it with withSnapshotAdapter or translatingSnapshots. "
+                            + e.getMessage());
+        }
+        return new OldEvent(sequenceNr, List.of(state));
+    }
+
+    private Object convert(Object snapshot) {
         if (plan.translation != null && plan.snapshotTranslation == null) {
             throw new EntitySkippedException(
                     "This entity can only be imported with its snapshot, but only events are translated. Pass a function to translatingSnapshots; it may return the state unchanged.");

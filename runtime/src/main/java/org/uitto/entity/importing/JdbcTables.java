@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the persistence ids in the tables of {@code pekko-persistence-jdbc}. That plugin's {@code currentPersistenceIds} omits an entity
- * whose events were all deleted, although the journal keeps a marker row for it and it may have a snapshot.
+ * whose events were all deleted, although the journal keeps a marker row for it and it may have a snapshot. Its durable
+ * state store cannot list ids at all.
  *
  * <p>The plugin is called by reflection, because Uitto does not depend on it and Slick's type names differ between its versions.
  */
@@ -32,6 +33,11 @@ final class JdbcTables {
     static boolean isJdbc(Config config, String plugin) {
         return SourcePlugins.text(config, plugin + ".class").startsWith(PACKAGE)
                 && SourcePlugins.text(config, plugin + ".dao").startsWith(PACKAGE);
+    }
+
+    /** Returns whether {@code plugin} is the durable state store of {@code pekko-persistence-jdbc}. */
+    static boolean isJdbcStateStore(Config config, String plugin) {
+        return SourcePlugins.text(config, plugin + ".class").startsWith(PACKAGE + "state.");
     }
 
     /** Returns the write plugin of a JDBC read journal, if it is configured for the same database and table. */
@@ -75,6 +81,11 @@ final class JdbcTables {
     static void listSnapshots(ActorSystem system, String plugin, Consumer<String> ids) {
         boolean isLegacy = isLegacy(system.settings().config().getConfig(plugin));
         list(system, plugin, isLegacy ? "tables.legacy_snapshot" : "tables.snapshot", ids);
+    }
+
+    /** Passes each persistence id in the durable state table to {@code ids}. Blocks. */
+    static void listStates(ActorSystem system, String plugin, Consumer<String> ids) {
+        list(system, plugin, "tables.durable_state", ids);
     }
 
     private static void list(ActorSystem system, String plugin, String table, Consumer<String> ids) {

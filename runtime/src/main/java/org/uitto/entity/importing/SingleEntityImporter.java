@@ -9,12 +9,6 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
-import org.uitto.entity.EntityCommand.Import;
-import org.uitto.entity.ImportAnswer;
-import org.uitto.entity.ImportedState;
-import org.uitto.entity.OldEvent;
-import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.KryoSerializationException;
 
 /**
  * Imports one entity: from its events if the journal still has all that it lacks, and otherwise from its latest snapshot and the events
@@ -26,23 +20,27 @@ final class SingleEntityImporter {
     private final ImportRun run;
     private final String entityId;
     private final String persistenceId;
+    private final SourceJournal journal;
+    private final SourceSnapshots snapshots;
     private final ImportTranslator translator;
     private final ImportProgress progress;
 
     /** The sequence number of the last old event that the entity has. */
     private volatile long imported;
 
-    SingleEntityImporter(ImportRun run, String entityId, ImportTranslator translator, ImportProgress progress) {
-        this.run = run;
+    SingleEntityImporter(EventImportSource source, String entityId) {
+        this.run = source.run();
         this.entityId = entityId;
         this.persistenceId = run.plan().source + entityId;
-        this.translator = translator;
-        this.progress = progress;
+        this.journal = source.journal();
+        this.snapshots = source.snapshots();
+        this.translator = source.translator();
+        this.progress = run.progress();
     }
 
     /** Completes when the entity has everything that the old application stored for it. */
     CompletionStage<Done> start() {
-        return ask(new ImportBatch(0, List.of(), false)).thenCompose(position -> {
+        return run.position(entityId).thenCompose(position -> {
             imported = position.upTo();
             if (position.refusal().isPresent()) {
                 return requireNothingNew(position.refusal().get());
@@ -50,7 +48,7 @@ final class SingleEntityImporter {
             return events(SourceReader.Start.AT_KNOWN_EVENT)
                     .exceptionallyCompose(failure -> ImportTarget.causeOf(failure)
                                     instanceof MissingEventsException missing
-                            ? run.snapshots().latest(persistenceId).thenCompose(found -> withoutEvents(missing, found))
+                            ? snapshots.latest(persistenceId).thenCompose(found -> withoutEvents(missing, found))
                             : CompletableFuture.failedStage(failure));
         });
     }
@@ -66,7 +64,7 @@ final class SingleEntityImporter {
             throw new EntitySkippedException("Its snapshot was saved before its first event and cannot be imported."
                     + " Have the old application persist an event and save another snapshot.");
         }
-        Optional<String> store = run.snapshots().plugin();
+        Optional<String> store = snapshots.plugin();
         if (!run.plan().hasGaps) {
             throw new EntitySkippedException(missing.getMessage() + " "
                     + store.map(plugin -> plugin + " has no snapshot that replaces the missing events.")
@@ -79,24 +77,14 @@ final class SingleEntityImporter {
     }
 
     private CompletionStage<Done> state(long sequenceNr, Object snapshot) {
-        ImportedState state = new ImportedState(translator.state(snapshot));
-        try {
-            KryoCodec.get(run.system()).toBytes(state);
-        } catch (KryoSerializationException e) {
-            throw new EntitySkippedException(
-                    "Its snapshot, a " + state.state().getClass().getName()
-                            + ", cannot be stored. Convert it with withSnapshotAdapter or translatingSnapshots. "
-                            + e.getMessage());
-        }
-        return send(new ImportBatch(imported, List.of(new OldEvent(sequenceNr, List.of(state))), false));
+        return send(new ImportBatch(imported, List.of(translator.state(run.system(), sequenceNr, snapshot)), false));
     }
 
     private CompletionStage<Done> events(SourceReader.Start start) {
         SourceReader reader = new SourceReader(run.system(), translator, entityId, imported, start);
         return CompletionStageConverter.of(
                 run.system(),
-                run.journal()
-                        .events(persistenceId, reader.from())
+                journal.events(persistenceId, reader.from())
                         .map(Optional::of)
                         .concat(Source.single(Optional.empty())) // Not after a failure: the last event may lack a part.
                         .map(next -> next.isPresent() ? reader.add(next.get()) : reader.finish())
@@ -119,8 +107,7 @@ final class SingleEntityImporter {
                 ? DONE
                 : CompletionStageConverter.of(
                                 run.system(),
-                                run.journal()
-                                        .events(persistenceId, next.beforeGap())
+                                journal.events(persistenceId, next.beforeGap())
                                         .runWith(Sink.headOption(), run.system()))
                         .thenApply(first -> {
                             if (first.isEmpty() || first.get().sequenceNr() != next.beforeGap()) {
@@ -136,23 +123,10 @@ final class SingleEntityImporter {
     }
 
     private CompletionStage<Done> send(ImportBatch batch) {
-        return ask(batch).thenApply(reply -> {
-            if (reply.upTo() != batch.upTo()) {
-                throw new EntitySkippedException(
-                        reply.refusal().orElse("Another import of this entity is running concurrently."));
-            }
-            imported = reply.upTo();
-            return Done.getInstance();
+        return run.send(entityId, batch).thenApply(done -> {
+            imported = batch.upTo();
+            return done;
         });
-    }
-
-    private CompletionStage<ImportAnswer> ask(ImportBatch batch) {
-        boolean isLast = batch.isEnd() && run.isLast();
-        return run.target()
-                .ask(
-                        entityId,
-                        replyTo -> new Import<>(
-                                entityId, run.plan().source, batch.after(), batch.events(), isLast, replyTo));
     }
 
     /** An entity that accepts no more is still complete if neither the journal nor a snapshot has anything newer. */
@@ -163,14 +137,13 @@ final class SingleEntityImporter {
         }
         return CompletionStageConverter.of(
                         run.system(),
-                        run.journal()
-                                .events(persistenceId, known)
+                        journal.events(persistenceId, known)
                                 .map(StoredEvent::sequenceNr)
                                 .takeWhile(number -> number <= known, true)
                                 .runWith(Sink.lastOption(), run.system()))
                 .thenCompose(last -> last.isPresent()
                         ? CompletableFuture.completedStage(last)
-                        : run.snapshots()
+                        : snapshots
                                 .latest(persistenceId)
                                 .thenApply(found -> found.map(
                                         snapshot -> snapshot.metadata().sequenceNr())))

@@ -12,6 +12,7 @@ import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.ReadJournal;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.uitto.journal.query.javadsl.SegmentReadJournal;
 
 /** The journal from which entities are imported. Events come from its write plugin if that is known, and otherwise from a query. */
 final class SourceJournal {
@@ -20,11 +21,12 @@ final class SourceJournal {
 
     private static final String HINT =
             " Each journal has a write plugin and a read plugin: specify the read plugin, such as jdbc-read-journal,"
-                    + " pekko.persistence.r2dbc.query or pekko.persistence.cassandra.query.";
+                    + " uitto.journal.query, pekko.persistence.r2dbc.query or pekko.persistence.cassandra.query.";
 
     private final ActorSystem<?> system;
     private final String plugin;
     private final ReadJournal queries;
+    private final boolean isEmbedded;
     private final @Nullable WriteJournal replays;
 
     /** @throws ConfigurationException if {@code plugin} is not a read journal, or cannot do what {@code plan} needs */
@@ -40,7 +42,11 @@ final class SourceJournal {
         } catch (Exception e) { // Scala code can throw undeclared checked exceptions.
             throw new ConfigurationException(describe(config, plugin) + " is not a read journal plugin." + HINT, e);
         }
+        Optional<String> embedded =
+                queries instanceof SegmentReadJournal segments ? Optional.of(segments.writePlugin()) : Optional.empty();
+        this.isEmbedded = embedded.isPresent();
         this.replays = Optional.ofNullable(plan.writeJournal)
+                .or(() -> embedded)
                 .or(() -> JdbcTables.writePluginOf(config, plugin))
                 .map(write -> new WriteJournal(system, write))
                 .orElse(null);
@@ -68,6 +74,11 @@ final class SourceJournal {
     /** Returns the id of the read journal. */
     String plugin() {
         return plugin;
+    }
+
+    /** Returns whether this is Uitto's embedded journal, which lists an entity even if its events were all deleted. */
+    boolean isEmbedded() {
+        return isEmbedded;
     }
 
     boolean showsManifests() {

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -14,7 +13,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import scala.reflect.ClassTag;
 
-/** Look-ups and failure handling that the old journal and the old snapshot store share. */
+/** Look-ups and failure handling that the plugins of the old application share. */
 final class SourcePlugins {
     private SourcePlugins() {}
 
@@ -33,11 +32,11 @@ final class SourcePlugins {
     }
 
     /**
-     * Starts the actor of a plugin.
+     * Starts a plugin.
      *
      * @throws ConfigurationException if {@code plugin} is not a plugin of this kind
      */
-    static ActorRef start(ActorSystem<?> system, String plugin, Class<?> kind, Supplier<ActorRef> start) {
+    static <T> T start(ActorSystem<?> system, String plugin, Class<?> kind, Supplier<T> start) {
         String name = text(system.settings().config(), plugin + ".class");
         if (name.isEmpty()
                 || system.dynamicAccess()

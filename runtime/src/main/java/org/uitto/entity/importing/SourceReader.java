@@ -10,6 +10,7 @@ import org.uitto.entity.OldEvent;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.UnregisteredClassException;
+import org.uitto.replicated.NumberedEvent;
 
 /**
  * Groups an entity's events from the old journal into batches, starting after its last imported event. The events that
@@ -103,7 +104,10 @@ final class SourceReader {
             }
             number = next;
         }
-        current.addAll(events);
+        for (Object event : events) {
+            // Kryo writes the list of an OldEvent, and delegates to another serializer only inside a wrapper.
+            current.add(codec.bindings().delegateFor(event) == null ? event : NumberedEvent.of(next, event));
+        }
         currentBytes += bytes;
         return full;
     }
@@ -124,7 +128,7 @@ final class SourceReader {
 
     private int bytesOf(Object event) throws KryoSerializationException {
         try {
-            return codec.toBytes(event).length;
+            return codec.rest(event).lengthBytes();
         } catch (UnregisteredClassException e) {
             throw new RunFailedException(new ConfigurationException(
                     "uitto.kryo.registrations: an imported event cannot be serialized. " + e.getMessage(), e));

@@ -41,6 +41,11 @@ public final class EventQueries {
         this.serialization = SerializationExtension.get(system);
     }
 
+    /** Returns the id of the journal plugin. */
+    public String writePlugin() {
+        return context.writePlugin();
+    }
+
     /** Returns the extension that defines the slices. */
     public Persistence persistence() {
         return context.persistence();

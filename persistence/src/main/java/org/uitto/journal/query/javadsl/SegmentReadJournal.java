@@ -54,6 +54,11 @@ public final class SegmentReadJournal
         this.queries = queries;
     }
 
+    /** Returns the id of the journal plugin that this read journal reads. */
+    public String writePlugin() {
+        return queries.writePlugin();
+    }
+
     @Override
     public Source<String, NotUsed> persistenceIds() {
         return queries.liveIds();

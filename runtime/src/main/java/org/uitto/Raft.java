@@ -212,6 +212,16 @@ public final class Raft implements Extension {
         return hosting.eventPages(group);
     }
 
+    /** Returns the name of the actor that was started on this node with {@code persistenceId}, or that runs here under that name. */
+    @InternalApi
+    public Optional<String> localActorOf(String persistenceId) {
+        return hosting.groupOf(persistenceId)
+                .or(() -> groups().stream()
+                        .filter(group -> group.value().equals(persistenceId))
+                        .findFirst())
+                .map(GroupId::value);
+    }
+
     /** Returns the admin API. */
     public Operations operations() {
         return operations;

@@ -12,6 +12,8 @@ import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Graph;
+import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityEvent;
@@ -46,17 +48,21 @@ final class EntityEventStream {
     Source<EventEnvelope<EntityEvent>, NotUsed> after(
             EventOffset after,
             Function<Boolean, BiFunction<String, EventOffset, Source<EventEnvelope<EntityEvent>, NotUsed>>> streams) {
-        return Source.lazySource(() -> Source.completionStageSource(
-                        groups().thenApply(groups -> from(groups, after, streams.apply(groups.size() > 1)))))
-                .mapMaterializedValue(started -> NotUsed.getInstance())
-                .mapError(
-                        CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause())
-                .mapError(
-                        ReplicationException.NotLeader.class, notLeader -> new TimeoutException(notLeader.getMessage()))
+        return groups().flatMapConcat(groups -> from(groups, after, streams.apply(groups.size() > 1)))
                 .filter(envelope -> isIncluded(envelope.event()));
     }
 
-    private CompletionStage<List<String>> groups() {
+    /** Emits the names of the groups that host the slices. */
+    Source<List<String>, NotUsed> groups() {
+        return Source.lazyCompletionStage(this::queryGroups)
+                .mapError(
+                        CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause())
+                .mapError(
+                        ReplicationException.NotLeader.class,
+                        notLeader -> new TimeoutException(notLeader.getMessage()));
+    }
+
+    private CompletionStage<List<String>> queryGroups() {
         Duration timeout = system.settings()
                 .config()
                 .getDuration("uitto.proxy.give-up-after")
@@ -87,11 +93,11 @@ final class EntityEventStream {
                 after.groups().isEmpty() ? Collections.nCopies(groups.size(), EventOffset.NONE) : after.groups();
         List<EventOffset> latestOffsets =
                 new ArrayList<>(startOffsets); // Private to this materialization, and accessed by one thread at a time.
-        Source<Pair<Integer, EventEnvelope<EntityEvent>>, NotUsed> all = Source.empty();
+        List<Graph<SourceShape<Pair<Integer, EventEnvelope<EntityEvent>>>, ?>> all = new ArrayList<>();
         for (int i = 0; i < groups.size(); i++) {
             int index = i;
             String group = groups.get(i);
-            all = all.merge(streams.apply(group, startOffsets.get(i))
+            all.add(streams.apply(group, startOffsets.get(i))
                     .mapError(EventsGoneException.class, gone -> {
                         List<EventOffset> offsets = new ArrayList<>(
                                 startOffsets); // Events emitted since the start may not have been processed.
@@ -110,12 +116,15 @@ final class EntityEventStream {
                                     .orElse(diverged))
                     .map(envelope -> Pair.create(index, envelope)));
         }
-        return all.map(next -> {
-            EventEnvelope<EntityEvent> envelope = next.second();
-            latestOffsets.set(next.first(), envelope.offset());
-            return new EventEnvelope<>(
-                    envelope.offset().withGroups(latestOffsets), envelope.timestamp(), envelope.event());
-        });
+        // A single merge stage serves its inputs in turn; chained ones would halve the share of each earlier group.
+        return Source.<Pair<Integer, EventEnvelope<EntityEvent>>>empty()
+                .mergeAll(all, false)
+                .map(next -> {
+                    EventEnvelope<EntityEvent> envelope = next.second();
+                    latestOffsets.set(next.first(), envelope.offset());
+                    return new EventEnvelope<>(
+                            envelope.offset().withGroups(latestOffsets), envelope.timestamp(), envelope.event());
+                });
     }
 
     /** Filters out the host's internal events, such as timer deadlines. */

@@ -72,12 +72,7 @@ public record EventOffset(long index, int part, List<EventOffset> groups, int hi
 
     /** Returns a copy with the positions of all groups. */
     EventOffset withGroups(List<EventOffset> all) {
-        return new EventOffset(
-                index,
-                part,
-                all.size() <= MAX_GROUPS_WITH_HISTORY
-                        ? all
-                        : all.stream().map(EventOffset::withoutHistory).toList());
+        return new EventOffset(index, part, all);
     }
 
     EventOffset withoutHistory() {
@@ -85,11 +80,15 @@ public record EventOffset(long index, int part, List<EventOffset> groups, int hi
     }
 
     /**
-     * Parses the text form produced by {@link #toString}.
+     * Parses the text form produced by {@link #toString}, or the compact form that a projection stores if that is too
+     * long.
      *
      * @throws IllegalArgumentException if {@code text} is not a valid offset
      */
     public static EventOffset parse(String text) {
+        if (text.startsWith(CompactOffsets.TEXT_PREFIX)) {
+            return CompactOffsets.fromText(text);
+        }
         int end = text.indexOf(GROUPS_PREFIX);
         return end < 0 || !text.contains(GROUP_SEPARATOR)
                 ? parseOne(text, text)
@@ -142,7 +141,11 @@ public record EventOffset(long index, int part, List<EventOffset> groups, int hi
         // Uitto 0.2 reads the history of a single group as a list of one group, which it ignores.
         return (part == 0 ? Long.toString(index) : index + "." + part)
                 + (history == Lineage.NO_ID ? "" : GROUPS_PREFIX + history)
-                + (groups.isEmpty() ? "" : GROUPS_PREFIX + joinGroups(EventOffset::toString));
+                + (groups.isEmpty() ? "" : GROUPS_PREFIX + joinGroups(this::textOfGroup));
+    }
+
+    private String textOfGroup(EventOffset group) {
+        return (groups.size() <= MAX_GROUPS_WITH_HISTORY ? group : group.withoutHistory()).toString();
     }
 
     private String joinGroups(Function<EventOffset, String> text) {

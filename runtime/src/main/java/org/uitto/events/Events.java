@@ -1,5 +1,7 @@
 package org.uitto.events;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -97,6 +99,32 @@ public final class Events {
                         isMerged -> (group, last) -> typed(
                                 EntityEvent.class,
                                 () -> stream(group, last, isMerged).current()));
+    }
+
+    /** Emits the number of groups that host a range of slices. */
+    @InternalApi
+    public Source<Integer, NotUsed> groupCount(EntityTypeKey<?> typeKey, int minSlice, int maxSlice) {
+        return new EntityEventStream(system, typeKey, minSlice, maxSlice)
+                .groups()
+                .map(List::size);
+    }
+
+    /** Emits the offset, for all slices, that follows the events that are committed now. */
+    @InternalApi
+    public Source<EventOffset, NotUsed> endOffset(EntityTypeKey<?> typeKey) {
+        return new EntityEventStream(system, typeKey, 0, EntityTypeKey.SLICES - 1)
+                .groups()
+                .mapAsync(1, names -> {
+                    List<CompletableFuture<EventOffset>> ends = names.stream()
+                            .map(name -> groups.apply(name)
+                                    .committedIndex()
+                                    .thenApply(index -> new EventOffset(index, 0))
+                                    .toCompletableFuture())
+                            .toList();
+                    return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new))
+                            .thenApply(all -> CompactOffsets.offsetOf(
+                                    ends.stream().map(CompletableFuture::join).toList()));
+                });
     }
 
     /** Streams the events of one entity. This reads and filters all events of its group. */

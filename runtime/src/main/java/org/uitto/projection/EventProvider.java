@@ -11,6 +11,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.events.CompactOffsets;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
@@ -24,24 +25,41 @@ public final class EventProvider {
 
     /**
      * Returns a provider for the events of the entities in slices {@code minSlice} to {@code maxSlice}, both inclusive
-     * and from 0 to 1,023.
+     * and from 0 to 1,023. A projection without a stored offset fails at its start if the slices span so many groups
+     * that an offset could exceed {@code uitto.events.max-offset-length}.
      */
     public static SourceProvider<String, EventEnvelope<EntityEvent>> eventsBySlices(
             ActorSystem<?> system, EntityTypeKey<?> typeKey, int minSlice, int maxSlice) {
         Events events = Events.of(system);
-        return new Provider<>(after -> events.eventsBySlices(typeKey, minSlice, maxSlice, after));
+        CompactOffsets offsets = new CompactOffsets(system);
+        String query = "slices " + minSlice + " to " + maxSlice + " of " + typeKey.name();
+        return new Provider<>(
+                offsets,
+                after -> events.groupCount(typeKey, minSlice, maxSlice).flatMapConcat(count -> {
+                    if (after.equals(EventOffset.NONE)) {
+                        offsets.requireFit(query, 1, count);
+                    } else {
+                        // Refusing it would stop a projection that has worked so far.
+                        offsets.misfit(query, 1, count).ifPresent(system.log()::warn);
+                    }
+                    return events.eventsBySlices(typeKey, minSlice, maxSlice, after);
+                }));
     }
 
     /** Returns a provider for the events of the replicated actor {@code name}. */
     public static <Event> SourceProvider<String, EventEnvelope<Event>> events(
             ActorSystem<?> system, Class<Event> events, String name) {
-        return new Provider<>(after -> Events.of(system).events(events, name, after));
+        return new Provider<>(
+                new CompactOffsets(system), after -> Events.of(system).events(events, name, after));
     }
 
     private static final class Provider<Event> extends SourceProvider<String, EventEnvelope<Event>> {
         private final Function<EventOffset, Source<EventEnvelope<Event>, NotUsed>> events;
 
-        Provider(Function<EventOffset, Source<EventEnvelope<Event>, NotUsed>> events) {
+        private final CompactOffsets offsets;
+
+        Provider(CompactOffsets offsets, Function<EventOffset, Source<EventEnvelope<Event>, NotUsed>> events) {
+            this.offsets = offsets;
             this.events = events;
         }
 
@@ -55,7 +73,7 @@ public final class EventProvider {
 
         @Override
         public String extractOffset(EventEnvelope<Event> envelope) {
-            return envelope.offset().toString();
+            return offsets.toText(envelope.offset());
         }
 
         @Override

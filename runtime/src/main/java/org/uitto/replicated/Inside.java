@@ -18,6 +18,12 @@ import org.uitto.replicated.internal.effect.Timer;
 public final class Inside {
     private Inside() {}
 
+    /** A behavior that overrides {@code tagsFor} whether or not it has tags. */
+    public interface OptionalTagger {
+        /** Returns whether its events may have tags. */
+        boolean hasTagger();
+    }
+
     /** An actor context that only receives the replicated behavior that is started in it. */
     public interface BehaviorCollector {
         /** Receives {@code behavior}. */

@@ -32,7 +32,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * {@code apply}, because Scala 3.3 does not see the parameter names of a generic Java method.
  */
 public class EventSourcedBehavior<Command, Event, State>
-        extends org.uitto.replicated.EventSourcedBehavior<Command, Event, State> {
+        extends org.uitto.replicated.EventSourcedBehavior<Command, Event, State> implements Inside.OptionalTagger {
     private final State emptyState;
     private final Function2<State, Command, ? extends Effect<Event, State>> commandHandler;
     private final Function2<State, Event, State> eventHandler;
@@ -185,6 +185,11 @@ public class EventSourcedBehavior<Command, Event, State>
     @Override
     public final SnapshotAdapter<State> snapshotAdapter() {
         return snapshotAdapter == null ? super.snapshotAdapter() : snapshotAdapter;
+    }
+
+    @Override
+    public final boolean hasTagger() {
+        return tagger != null;
     }
 
     @Override

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -56,5 +59,26 @@ class EntityEventStreamTest {
                 CompletionException.class, () -> read.toCompletableFuture().join());
         EventsGoneException reported = assertInstanceOf(EventsGoneException.class, failure.getCause());
         assertEquals("70:5/70/9", reported.oldest().toString());
+    }
+
+    @Test
+    void groupsWithABacklogGetEqualShares() {
+        List<String> groups = List.of("0", "1", "2", "3", "4", "5", "6", "7");
+
+        Map<String, Long> shares = new EntityEventStream(KIT.system(), KEY, 0, 1023)
+                        .from(
+                                groups,
+                                EventOffset.NONE,
+                                (group, offset) -> Source.range(1, 2_000)
+                                        .map(index -> new EventEnvelope<>(
+                                                new EventOffset(index, 0), 0, new EntityEvent.Deleted(group))))
+                        .take(2_000)
+                        .runWith(Sink.seq(), KIT.system())
+                        .toCompletableFuture()
+                        .join()
+                        .stream()
+                        .collect(Collectors.groupingBy(next -> next.event().entityId(), Collectors.counting()));
+
+        groups.forEach(group -> assertEquals(250, shares.getOrDefault(group, 0L), 10, shares::toString));
     }
 }

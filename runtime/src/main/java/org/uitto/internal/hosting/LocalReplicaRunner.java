@@ -33,6 +33,7 @@ import org.uitto.internal.logging.RoleChange;
 import org.uitto.internal.logging.RoleChangePublisher;
 import org.uitto.internal.placement.LeaderMover;
 import org.uitto.internal.placement.LeaderPlacement;
+import org.uitto.internal.settings.EventSettings;
 import org.uitto.internal.settings.PersistencePluginStarter;
 import org.uitto.internal.settings.SettingException;
 import org.uitto.internal.settings.UittoSettings;
@@ -54,6 +55,7 @@ import org.uitto.node.ReplicaAddress;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.recovery.internal.RecoveryAgent.AgentSetup;
+import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
@@ -106,6 +108,11 @@ public final class LocalReplicaRunner {
     private final Map<GroupId, Integer> leaderRotation = new ConcurrentHashMap<>();
     private final Map<GroupId, GroupContacts> localContacts = new ConcurrentHashMap<>();
     private final Set<GroupId> awaitingStartPermit = ConcurrentHashMap.newKeySet();
+
+    /** The groups whose events are retained when the log is compacted. */
+    private final Set<GroupId> retaining = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, GroupId> byPersistenceId = new ConcurrentHashMap<>();
     private final Set<Class<?>> checkedBehaviors = ConcurrentHashMap.newKeySet();
     private final HostedGroups hosted;
     private final ReplicaSupervisor supervisor;
@@ -199,7 +206,7 @@ public final class LocalReplicaRunner {
 
     private CompletionStage<Optional<EventPage>> retainedEvents(GroupId group, long index) {
         ActorRef<ReplicaInput> replica = hosted.running().get(group);
-        if (!settings.events().isKept()) {
+        if (!retaining.contains(group)) {
             return CompletableFuture.completedFuture(Optional.empty());
         } else if (replica == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("This node runs no replica of " + group));
@@ -258,7 +265,20 @@ public final class LocalReplicaRunner {
         Configuration bootstrap = bootstrapConfiguration(actor);
         ReplicatedBehavior<?, ?, ?> behavior = actor.factory().get();
         requireSerializable(actor.group(), behavior);
+        EventSettings.Scope scope = settings.events().scope();
+        if (scope == EventSettings.Scope.ALL
+                || (scope == EventSettings.Scope.PORTED && PortedBehaviors.expectsAllEvents(behavior))) {
+            retaining.add(actor.group());
+        }
+        if (behavior instanceof PersistentBehavior<?, ?, ?> persistent) {
+            byPersistenceId.put(persistent.persistenceId().id(), actor.group());
+        }
         hosted.start(actor.group(), start -> replica(actor.group(), self, start, bootstrap, behavior));
+    }
+
+    /** Returns the actor that was started on this node with {@code persistenceId}. */
+    public Optional<GroupId> groupOf(String persistenceId) {
+        return Optional.ofNullable(byPersistenceId.get(persistenceId));
     }
 
     private void onReplicaTerminated(GroupId group) {
@@ -358,7 +378,7 @@ public final class LocalReplicaRunner {
                 ClusterClock.get(system)::millis,
                 new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),
                 new EventRetention(
-                        settings.events().isKept(),
+                        retaining.contains(group),
                         settings.events().keep(),
                         EventRetention.persistenceId(group, self),
                         Optional.of(pages(group, contacts::all, Optional::empty, EVENT_SEARCH_TIMEOUT))),
@@ -414,7 +434,7 @@ public final class LocalReplicaRunner {
     }
 
     private Optional<EventHistoryLossCheck> historyCheck(GroupId group) {
-        if (!settings.events().isKept()) {
+        if (!retaining.contains(group)) {
             return Optional.empty();
         }
         RemoteReplicas replicas =

@@ -6,7 +6,16 @@ import java.util.Optional;
 /**
  * The retention settings for committed events.
  *
- * @param isKept whether events are retained when the log is compacted
+ * @param scope the groups whose events are retained when the log is compacted
  * @param keep the retention period; empty for unlimited
  */
-public record EventSettings(boolean isKept, Optional<Duration> keep) {}
+public record EventSettings(Scope scope, Optional<Duration> keep) {
+    /** A selection of groups. */
+    public enum Scope {
+        NONE,
+
+        /** The groups of behaviors that were written for a Pekko journal, which keeps all events. */
+        PORTED,
+        ALL
+    }
+}

@@ -327,15 +327,20 @@ public record UittoSettings(
     private static EventSettings events(Config config) {
         String path = "uitto.events.keep";
         String keep = config.getString(path);
-        if (keep.equals("log") || keep.equals("all")) {
-            return new EventSettings(keep.equals("all"), Optional.empty());
+        if (keep.equals("auto")) {
+            return new EventSettings(EventSettings.Scope.PORTED, Optional.empty());
+        } else if (keep.equals("log")) {
+            return new EventSettings(EventSettings.Scope.NONE, Optional.empty());
+        } else if (keep.equals("all")) {
+            return new EventSettings(EventSettings.Scope.ALL, Optional.empty());
         }
-        String problem = "not log, all, or a duration of at least one minute. Write a number and a unit, such as 7d.";
+        String problem =
+                "not auto, log, all, or a duration of at least one minute. Write a number and a unit, such as 7d.";
         Duration time = parsed(config, path, () -> config.getDuration(path), problem);
         if (time.compareTo(MIN_RETENTION) < 0) {
             throw SettingException.at(config, path, "\"" + keep + "\" is " + problem);
         }
-        return new EventSettings(true, Optional.of(time));
+        return new EventSettings(EventSettings.Scope.ALL, Optional.of(time));
     }
 
     private static LeaderSettings leaders(Config config) {

@@ -50,19 +50,22 @@ class UittoSettingsTest {
     @Test
     void parsesEventRetention() throws IOException {
         assertEquals(
-                new EventSettings(false, Optional.empty()),
+                new EventSettings(EventSettings.Scope.PORTED, Optional.empty()),
                 UittoSettings.of(config(""), "system").events());
         assertEquals(
-                new EventSettings(true, Optional.empty()),
+                new EventSettings(EventSettings.Scope.NONE, Optional.empty()),
+                UittoSettings.of(config("uitto.events.keep = log"), "system").events());
+        assertEquals(
+                new EventSettings(EventSettings.Scope.ALL, Optional.empty()),
                 UittoSettings.of(config("uitto.events.keep = all"), "system").events());
         assertEquals(
-                new EventSettings(true, Optional.of(Duration.ofDays(7))),
+                new EventSettings(EventSettings.Scope.ALL, Optional.of(Duration.ofDays(7))),
                 UittoSettings.of(config("uitto.events.keep = 7d"), "system").events());
         for (String wrong : List.of("7", "ever", "0 d", "-7 d")) {
             assertRefused(
                     "uitto.events.keep = " + wrong,
                     "uitto.events.keep ($FILE: 5): \"" + wrong
-                            + "\" is not log, all, or a duration of at least one minute."
+                            + "\" is not auto, log, all, or a duration of at least one minute."
                             + " Write a number and a unit, such as 7d.");
         }
     }

@@ -229,10 +229,12 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
                 : BehaviorSerializabilityCheck.missingForHosted(system, behavior);
     }
 
-    /** Returns whether {@code behavior} overrides {@code tagsFor}, or is a durable state behavior with a tag. */
+    /** Returns whether {@code behavior} overrides {@code tagsFor}, has a tagger, or is a durable state behavior with a tag. */
     public static boolean hasTags(ReplicatedBehavior<?, ?, ?> behavior) {
         if (behavior instanceof DurableStateBehavior<?, ?> durable) {
             return !durable.tag().isEmpty();
+        } else if (behavior instanceof Inside.OptionalTagger optional) {
+            return optional.hasTagger();
         }
         return behavior instanceof PersistentBehavior
                 && Arrays.stream(behavior.getClass().getMethods())

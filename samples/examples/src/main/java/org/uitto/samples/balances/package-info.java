@@ -1,4 +1,4 @@
-/** A projection of account events into a PostgreSQL table of balances. Quoted in docs/guide/events.md. */
+/** A projection of account events into a PostgreSQL table of balances. Quoted in docs/guide/projections.md. */
 @NullMarked
 package org.uitto.samples.balances;
 

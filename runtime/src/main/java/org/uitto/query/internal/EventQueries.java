@@ -1,0 +1,286 @@
+package org.uitto.query.internal;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.NoOffset;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.Raft;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.EntityTypeInfo;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.events.CompactOffsets;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.query.ReplicatedOffset;
+
+/** The event queries behind the Java and the Scala read journal. Every source can be materialized repeatedly. */
+public final class EventQueries {
+    private static final int LAST_SLICE = EntityTypeKey.SLICES - 1;
+
+    /**
+     * An event of any source.
+     *
+     * @param source the name under which a {@link ReplicatedOffset} holds {@code offset}
+     * @param sequenceNr 0 if none is stored
+     */
+    private record Stored(
+            String source, EventOffset offset, String persistenceId, long sequenceNr, Object event, long timestamp) {
+        EventEnvelope envelope(ReplicatedOffset whole, long number) {
+            return new EventEnvelope(whole, persistenceId, number, event, timestamp);
+        }
+    }
+
+    private final ActorSystem<?> system;
+    private final Events events;
+    private final CompactOffsets offsets;
+    private final EntityTypes types;
+    private final Duration timeout;
+
+    /** @param config the plugin's settings */
+    public EventQueries(ActorSystem<?> system, Config config) {
+        this.system = system;
+        this.events = Events.of(system);
+        this.offsets = new CompactOffsets(system);
+        this.types = new EntityTypes(system, config.getStringList("entity-types"));
+        this.timeout = system.settings().config().getDuration("uitto.proxy.give-up-after");
+    }
+
+    /** Returns the queries for persistence ids. */
+    public PersistenceIdQueries ids() {
+        return new PersistenceIdQueries(system, types, timeout);
+    }
+
+    /** Returns Pekko's division of persistence ids into slices. */
+    public Persistence slices() {
+        return Persistence.get(system);
+    }
+
+    /** Streams the events with {@code tag} of all types that have tags. A live query includes types that are initialized later. */
+    public Source<EventEnvelope, NotUsed> byTag(String tag, Offset offset, QueryMode mode) {
+        ReplicatedOffset start = startOf(offset);
+        Supplier<IllegalStateException> noTypes =
+                () -> new IllegalStateException("Cannot read the events with tag " + tag
+                        + ": this actor system knows no entity type whose behavior overrides tagsFor. Call ClusterSharding.init"
+                        + " first, or list the types in uitto.query.entity-types.");
+        return deferred(() -> {
+            List<EntityTypeInfo> known = types.known(EntityTypeInfo::hasTags);
+            if (mode == QueryMode.CURRENT && known.isEmpty()) {
+                throw noTypes.get();
+            }
+            Source<EntityTypeInfo, NotUsed> tagged = mode == QueryMode.CURRENT
+                    ? Source.from(known)
+                    : withinOffsetLimit(
+                            failIfNone(types.live().filter(EntityTypeInfo::hasTags), timeout, noTypes), "tag " + tag);
+            Predicate<Happened> hasTag = event -> event.tags().contains(tag);
+            return withOffsets(
+                    tagged.flatMapMerge(
+                            Integer.MAX_VALUE, type -> read(type.key(), 0, LAST_SLICE, start, mode, hasTag)),
+                    start);
+        });
+    }
+
+    /** Passes each type on only if an offset can also hold the positions of its groups. */
+    private Source<EntityTypeInfo, NotUsed> withinOffsetLimit(Source<EntityTypeInfo, NotUsed> tagged, String query) {
+        AtomicInteger typeCount = new AtomicInteger();
+        AtomicInteger groupCount = new AtomicInteger();
+        return tagged.flatMapConcat(type -> events.groupCount(type.key(), 0, LAST_SLICE)
+                .map(count -> {
+                    offsets.requireFit(query, typeCount.incrementAndGet(), groupCount.addAndGet(count));
+                    return type;
+                }));
+    }
+
+    /** Streams the events of the entities whose persistence ids have {@code entityType} and a slice in the inclusive range. */
+    public <Event> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<Event>, NotUsed> bySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset, QueryMode mode) {
+        ReplicatedOffset start = startOf(offset);
+        if (minSlice < 0 || maxSlice < minSlice || maxSlice > LAST_SLICE) {
+            throw new IllegalArgumentException(
+                    "Invalid slice range " + minSlice + " to " + maxSlice + ": slices go from 0 to " + LAST_SLICE);
+        }
+        return deferred(() -> {
+            EntityTypeInfo type = typeNamed(entityType);
+            // Entities are placed by the slice of their default persistence id; other ids are in all groups.
+            int first = hasDefaultIds(type) ? minSlice : 0;
+            int last = hasDefaultIds(type) ? maxSlice : LAST_SLICE;
+            Source<Stored, NotUsed> stored = events.groupCount(type.key(), first, last)
+                    .flatMapConcat(count -> {
+                        if (mode == QueryMode.LIVE) {
+                            offsets.requireFit(
+                                    "slices " + minSlice + " to " + maxSlice + " of " + entityType, 1, count);
+                        }
+                        return read(type.key(), first, last, start, mode, event -> {
+                            int slice = slices().sliceForPersistenceId(event.persistenceId(type.key()));
+                            return slice >= minSlice && slice <= maxSlice;
+                        });
+                    });
+            return withOffsets(stored, start).map(envelope -> typed(envelope, entityType));
+        });
+    }
+
+    /** Finds a type by the entity type of its persistence ids, or else by the name of its key. */
+    private EntityTypeInfo typeNamed(String entityType) {
+        return types.known(type -> type.idPrefix().equals(Optional.of(entityType + "|"))).stream()
+                .findFirst()
+                .or(() -> types.known(type -> type.key().name().equals(entityType)).stream()
+                        .findFirst())
+                .orElseGet(() -> EntityTypes.withDefaults(entityType));
+    }
+
+    private static boolean hasDefaultIds(EntityTypeInfo type) {
+        return type.idPrefix().equals(Optional.of(type.key().name() + "|"));
+    }
+
+    /** Streams the events of one entity or actor, within inclusive sequence numbers. Events without a stored number are counted. */
+    public Source<EventEnvelope, NotUsed> byPersistenceId(String persistenceId, long from, long to, QueryMode mode) {
+        if (to < Math.max(1, from)) {
+            return Source.empty();
+        }
+        return deferred(() -> {
+            AtomicLong last = new AtomicLong();
+            return eventsOf(persistenceId, mode)
+                    .map(event -> event.envelope(
+                            ReplicatedOffset.NONE.with(event.source(), event.offset()),
+                            last.updateAndGet(before -> event.sequenceNr() > 0 ? event.sequenceNr() : before + 1)))
+                    .takeWhile(envelope -> envelope.sequenceNr() < to, true)
+                    .filter(envelope -> envelope.sequenceNr() >= from && envelope.sequenceNr() <= to);
+        });
+    }
+
+    private Source<Stored, NotUsed> eventsOf(String persistenceId, QueryMode mode) {
+        Optional<String> localActor = Raft.get(system).localActorOf(persistenceId);
+        List<EntityTypeInfo> candidates = types.known(
+                type -> type.idPrefix().map(persistenceId::startsWith).orElse(true));
+        int separator = persistenceId.indexOf('|');
+        if (candidates.isEmpty() && separator > 0) {
+            candidates = List.of(EntityTypes.withDefaults(persistenceId.substring(0, separator)));
+        }
+        if (localActor.isPresent() || candidates.isEmpty()) {
+            String name = localActor.orElse(persistenceId);
+            return (mode == QueryMode.LIVE
+                            ? events.events(Object.class, name, EventOffset.NONE)
+                            : events.currentEvents(Object.class, name, EventOffset.NONE))
+                    .map(next -> new Stored(name, next.offset(), persistenceId, 0, next.event(), next.timestamp()));
+        }
+        return Source.from(candidates).flatMapMerge(Integer.MAX_VALUE, type -> {
+            EntityTypeKey<?> key = type.key();
+            Optional<Integer> slice =
+                    type.idPrefix().map(prefix -> key.sliceOf(persistenceId.substring(prefix.length())));
+            return read(
+                    key,
+                    slice.orElse(0),
+                    slice.orElse(LAST_SLICE),
+                    ReplicatedOffset.NONE,
+                    mode,
+                    event -> event.persistenceId(key).equals(persistenceId));
+        });
+    }
+
+    /** Returns the time of one event, if it exists. */
+    public CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequenceNr) {
+        return find(persistenceId, sequenceNr)
+                .thenApply(found -> found.map(envelope -> Instant.ofEpochMilli(envelope.timestamp())));
+    }
+
+    /** Returns one event; fails with a {@link NoSuchElementException} if it does not exist. */
+    public <Event> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<Event>> load(
+            String persistenceId, long sequenceNr) {
+        return find(persistenceId, sequenceNr)
+                .thenApply(found -> typed(
+                        found.orElseThrow(
+                                () -> new NoSuchElementException(persistenceId + " has no event " + sequenceNr)),
+                        PersistenceId.extractEntityType(persistenceId)));
+    }
+
+    private CompletionStage<Optional<EventEnvelope>> find(String persistenceId, long sequenceNr) {
+        return CompletionStageConverter.of(
+                system,
+                byPersistenceId(persistenceId, sequenceNr, sequenceNr, QueryMode.CURRENT)
+                        .runWith(Sink.headOption(), system));
+    }
+
+    private Source<Stored, NotUsed> read(
+            EntityTypeKey<?> key,
+            int minSlice,
+            int maxSlice,
+            ReplicatedOffset start,
+            QueryMode mode,
+            Predicate<Happened> condition) {
+        String source = key.group();
+        Source<org.uitto.events.EventEnvelope<EntityEvent>, NotUsed> all = mode == QueryMode.LIVE
+                ? events.eventsBySlices(key, minSlice, maxSlice, start.in(source))
+                : events.currentEventsBySlices(key, minSlice, maxSlice, start.in(source));
+        return all.mapConcat(next -> next.event() instanceof Happened event && condition.test(event)
+                ? List.of(new Stored(
+                        source,
+                        next.offset(),
+                        event.persistenceId(key),
+                        event.sequenceNr(),
+                        event.event(),
+                        next.timestamp()))
+                : List.of());
+    }
+
+    /** Gives each event the offset that covers it and all that were emitted before it. For one materialization. */
+    private static Source<EventEnvelope, NotUsed> withOffsets(Source<Stored, NotUsed> stored, ReplicatedOffset start) {
+        ReplicatedOffset[] latest = {start};
+        return stored.map(event -> {
+            latest[0] = latest[0].with(event.source(), event.offset());
+            return event.envelope(latest[0], event.sequenceNr());
+        });
+    }
+
+    @SuppressWarnings("unchecked") // As in every read journal, the caller names the event type.
+    private <Event> org.apache.pekko.persistence.query.typed.EventEnvelope<Event> typed(
+            EventEnvelope envelope, String entityType) {
+        return org.apache.pekko.persistence.query.typed.EventEnvelope.create(
+                envelope.offset(),
+                envelope.persistenceId(),
+                envelope.sequenceNr(),
+                (Event) envelope.event(),
+                envelope.timestamp(),
+                entityType,
+                slices().sliceForPersistenceId(envelope.persistenceId()));
+    }
+
+    private static ReplicatedOffset startOf(Offset offset) {
+        if (offset instanceof ReplicatedOffset own) {
+            return own;
+        } else if (offset.equals(NoOffset.getInstance()) || offset.equals(Offset.sequence(0))) {
+            return ReplicatedOffset.NONE;
+        }
+        throw new IllegalArgumentException("Offset " + offset + " is not from uitto.query, and has no meaning in its"
+                + " events. Start with NoOffset; for a projection, rebuild its view under a new projection id or after"
+                + " ProjectionManagement.clearOffset.");
+    }
+
+    /** Creates the source for each materialization. */
+    private static <T> Source<T, NotUsed> deferred(Supplier<Source<T, NotUsed>> source) {
+        return Source.lazySource(source::get).mapMaterializedValue(started -> NotUsed.getInstance());
+    }
+
+    /** Fails a live query that would otherwise wait forever without a type to read. */
+    static Source<EntityTypeInfo, NotUsed> failIfNone(
+            Source<EntityTypeInfo, NotUsed> types, Duration timeout, Supplier<IllegalStateException> failure) {
+        return types.initialTimeout(timeout).mapError(TimeoutException.class, none -> failure.get());
+    }
+}

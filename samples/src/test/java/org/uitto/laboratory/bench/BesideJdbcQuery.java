@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
@@ -28,36 +29,39 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
 import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Measures {@code currentEventsByTag} on the embedded journal and on {@code pekko-persistence-jdbc} with an H2 file, in one
  * JVM. Both hold the same 100-byte events of 1,000 interleaved entities, one event per atomic write, all with one tag.
  *
- * <p>Arguments: the number of events, and the seconds after which a query is cut off and its rate so far is reported.
+ * <p>The embedded journal is read in full. A full read through JDBC takes too long, so its rate is that of a few pages in
+ * the middle of the journal: once with the plugin's default page size, and once with pages of 2 % of the events.
+ *
+ * <p>Argument: the number of events, at least 10,000.
  */
 public final class BesideJdbcQuery {
     private static final int ENTITIES = 1_000;
     private static final int WRITES_IN_FLIGHT = 10_000;
+    private static final int JDBC_PAGES = 3;
     private static final String TAG = "orders";
     private static final String EVENT = "e".repeat(100);
     private static final String EMBEDDED = "uitto.journal.query";
 
     private final Path folder;
     private final int events;
-    private final Duration limit;
 
-    private BesideJdbcQuery(Path folder, int events, Duration limit) {
+    private BesideJdbcQuery(Path folder, int events) {
         this.folder = folder;
         this.events = events;
-        this.limit = limit;
     }
 
     /** Runs the benchmark and prints the results. */
     public static void main(String[] args) throws Exception {
         Path folder = Files.createTempDirectory("uitto-query");
         try {
-            new BesideJdbcQuery(folder, Integer.parseInt(args[0]), Duration.ofSeconds(Long.parseLong(args[1]))).run();
+            new BesideJdbcQuery(folder, Integer.parseInt(args[0])).run();
         } finally {
             try (Stream<Path> files = Files.walk(folder)) {
                 files.sorted(Comparator.reverseOrder())
@@ -69,25 +73,28 @@ public final class BesideJdbcQuery {
     private void run() throws Exception {
         ActorSystem writing = start();
         try {
+            FutureTask<Boolean> database = new FutureTask<>(() -> {
+                fillDatabase(writing);
+                return true;
+            });
+            new Thread(database, "fill-database").start();
             fillEmbedded(writing);
-            fillDatabase(writing);
+            database.get();
         } finally {
             stop(writing);
         }
         ActorSystem system = start();
         try {
-            double first = measure(system, "uitto.journal, first query (builds the index)", byTag(system, EMBEDDED));
-            double later = measure(system, "uitto.journal, later query", byTag(system, EMBEDDED));
+            Source<EventEnvelope, ?> all = byTag(system, EMBEDDED, Offset.noOffset());
+            double first = measure(system, "uitto.journal, first query (builds the index)", all);
+            double later = measure(system, "uitto.journal, later query", all);
             measure(
                     system,
                     "uitto.journal, one entity",
                     PersistenceQuery.get(system)
                             .getReadJournalFor(CurrentEventsByPersistenceIdQuery.class, EMBEDDED)
                             .currentEventsByPersistenceId("Order|7", 0, Long.MAX_VALUE));
-            double jdbc = 0;
-            for (String plugin : List.of("jdbc-read-journal", "jdbc-large-pages")) {
-                jdbc = Math.max(jdbc, measure(system, plugin + " on H2", byTag(system, plugin)));
-            }
+            double jdbc = Math.max(measurePages(system, "jdbc-read-journal"), measurePages(system, "jdbc-large-pages"));
             System.out.printf(
                     "Ratio to the faster JDBC rate: first query %.1f, later query %.1f%n", first / jdbc, later / jdbc);
         } finally {
@@ -112,10 +119,10 @@ public final class BesideJdbcQuery {
                                 }
                                 jdbc-read-journal { slick = ${jdbc-journal.slick}, refresh-interval = 10ms }
                                 jdbc-large-pages = ${jdbc-read-journal} {
-                                  max-buffer-size = 20000
+                                  max-buffer-size = %d
                                   journal-sequence-retrieval.batch-size = 100000
                                 }
-                                """.formatted(folder.resolve("journal"), url()))
+                                """.formatted(folder.resolve("journal"), url(), events / 50))
                         .withFallback(ConfigFactory.load())
                         .resolve());
     }
@@ -166,23 +173,40 @@ public final class BesideJdbcQuery {
         }
     }
 
-    private static Source<EventEnvelope, ?> byTag(ActorSystem system, String plugin) {
+    private static Source<EventEnvelope, ?> byTag(ActorSystem system, String plugin, Offset after) {
         return PersistenceQuery.get(system)
                 .getReadJournalFor(CurrentEventsByTagQuery.class, plugin)
-                .currentEventsByTag(TAG, Offset.noOffset());
+                .currentEventsByTag(TAG, after);
     }
 
-    /** Returns the events per second. */
-    private double measure(ActorSystem system, String name, Source<EventEnvelope, ?> query) {
+    /** Returns the events per second of a whole query. */
+    private static double measure(ActorSystem system, String name, Source<EventEnvelope, ?> query) {
         long startNanos = System.nanoTime();
-        long count = query.takeWithin(limit)
-                .runFold(0L, (sum, envelope) -> EVENT.equals(envelope.event()) ? sum + 1 : sum, system)
+        long count = query.runFold(0L, (sum, envelope) -> EVENT.equals(envelope.event()) ? sum + 1 : sum, system)
                 .toCompletableFuture()
                 .join();
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
-        System.out.printf(
-                "%s: %,d events in %.3f s%s, %,.0f events/s%n",
-                name, count, seconds, seconds >= limit.toSeconds() ? " (cut off)" : "", count / seconds);
+        return report(name, count, Duration.ofNanos(System.nanoTime() - startNanos));
+    }
+
+    /** Returns the events per second from the start of one page to that of a later one, which excludes the plugin's startup. */
+    private double measurePages(ActorSystem system, String plugin) {
+        int pageSize = system.settings().config().getInt(plugin + ".max-buffer-size");
+        List<Long> arrivalNanos = byTag(system, plugin, Offset.sequence(events / 2))
+                .take((long) JDBC_PAGES * pageSize + 1)
+                .map(envelope -> System.nanoTime())
+                .runWith(Sink.seq(), system)
+                .toCompletableFuture()
+                .join();
+        int count = arrivalNanos.size() - 1;
+        return report(
+                "JDBC on H2, pages of " + pageSize,
+                count,
+                Duration.ofNanos(arrivalNanos.get(count) - arrivalNanos.get(0)));
+    }
+
+    private static double report(String name, long count, Duration elapsed) {
+        double seconds = elapsed.toNanos() / 1e9;
+        System.out.printf("%s: %,d events in %.3f s, %,.0f events/s%n", name, count, seconds, count / seconds);
         return count / seconds;
     }
 

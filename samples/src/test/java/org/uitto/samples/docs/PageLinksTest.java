@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class PageLinksTest {
     private static final Path TOP = Path.of("..");
     private static final Pattern FENCED = Pattern.compile("(?ms)^ *```.*?^ *```$");
+    private static final Pattern CODE_SPAN = Pattern.compile("(`+)(?:[^\\n]|\\n(?!\\n))+?\\1");
     private static final Pattern LINK = Pattern.compile("]\\((?!\\w+:)([^)#\\s]*)#?([^)\\s]*)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern PAGE = Pattern.compile("\\bdocs/[\\w/-]+\\.md");
@@ -33,7 +34,7 @@ class PageLinksTest {
         int count = 0;
 
         for (Path page : Block.pages()) {
-            for (MatchResult link : LINK.matcher(textOf(page)).results().toList()) {
+            for (MatchResult link : linksIn(textOf(page))) {
                 Path target = link.group(1).isEmpty()
                         ? page
                         : page.resolveSibling(link.group(1)).normalize();
@@ -48,6 +49,15 @@ class PageLinksTest {
 
         assertEquals(List.of(), dead);
         assertNotEquals(0, count, "there are links");
+    }
+
+    @Test
+    void findsLinksOnlyOutsideCodeSpans() {
+        String text = "`Kit[A](system)`, [`status`](a.md#b), `wrapped[A](x)\n[B](y)` and a stray `\n\n[c](c.md) `d`";
+
+        assertEquals(
+                List.of("](a.md#b)", "](c.md)"),
+                linksIn(text).stream().map(MatchResult::group).toList());
     }
 
     @Test
@@ -77,6 +87,10 @@ class PageLinksTest {
         }
 
         assertEquals(List.of(), missing);
+    }
+
+    private static List<MatchResult> linksIn(String text) {
+        return LINK.matcher(CODE_SPAN.matcher(text).replaceAll("")).results().toList();
     }
 
     private static boolean isSource(Path file) {

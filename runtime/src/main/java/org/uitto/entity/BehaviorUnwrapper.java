@@ -1,5 +1,6 @@
 package org.uitto.entity;
 
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.annotation.InternalApi;
@@ -13,12 +14,13 @@ public final class BehaviorUnwrapper {
     /**
      * Returns the replicated behavior that {@code behavior} is or sets up.
      *
+     * @param self receives the results of {@code pipeToSelf} and {@code ask}, on any thread
      * @throws IllegalArgumentException if there is none
      */
     @SuppressWarnings("unchecked") // The key only names the context.
     public static <Command> ReplicatedBehavior<Command, ?, ?> unwrap(
-            Behavior<Command> behavior, ActorSystem<?> system) {
+            Behavior<Command> behavior, ActorSystem<?> system, Consumer<Command> self) {
         EntityTypeKey<Command> key = EntityTypeKey.create((Class<Command>) Object.class, "test");
-        return EntityActorContext.unwrap(behavior, system, new EntityContext<>(key, "test"));
+        return EntityActorContext.unwrap(behavior, system, new EntityContext<>(key, "test"), self);
     }
 }

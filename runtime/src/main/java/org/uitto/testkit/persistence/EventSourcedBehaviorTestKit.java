@@ -2,8 +2,11 @@ package org.uitto.testkit.persistence;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -16,6 +19,8 @@ import org.uitto.replicated.ReplicatedBehavior;
  * Runs a replicated behavior one command at a time, with the methods of Pekko's class of the same name. Handlers and side effects
  * run on the calling thread, and their exceptions propagate to the test. Timers do not fire. Not thread-safe.
  *
+ * <p>The results of {@code pipeToSelf} and {@code ask} are handled before the next command or {@link #getState()}, and while the kit waits for a reply.
+ *
  * <p>Commands, events, states and replies must pass the serialization checks of a node, with the configuration of the actor
  * system. Otherwise the method that encounters them throws an {@link IllegalArgumentException}.
  */
@@ -24,6 +29,9 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     private final SerializationVerifier verifier;
     private InMemoryJournal journal = new InMemoryJournal(null);
     private InMemoryEntity<Command, Event, State> entity;
+
+    /** The commands that the current activation has piped to itself. Other threads add to it. */
+    private Queue<Command> piped = new ConcurrentLinkedQueue<>();
 
     private EventSourcedBehaviorTestKit(Behavior<Command> behavior, SerializationVerifier verifier) {
         this.behavior = behavior;
@@ -86,13 +94,29 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
     @SuppressWarnings("unchecked") // A Behavior does not declare its events and states.
     private ReplicatedBehavior<Command, Event, State> setUp() {
-        return (ReplicatedBehavior<Command, Event, State>) BehaviorUnwrapper.unwrap(behavior, verifier.system());
+        piped = new ConcurrentLinkedQueue<>();
+        return (ReplicatedBehavior<Command, Event, State>) BehaviorUnwrapper.unwrap(behavior, verifier.system(), piped::add);
     }
 
     /** Runs one command. */
     public CommandResult<Command, Event, State> runCommand(Command command) {
+        runPiped();
+        InMemoryEntity.Outcome<Event, State> outcome = run(command);
+        return new CommandResult<>(command, outcome.events(), outcome.state());
+    }
+
+    private InMemoryEntity.Outcome<Event, State> run(Command command) {
         verifier.command(command);
-        return new CommandResult<>(command, entity.handle(command));
+        return entity.handle(command);
+    }
+
+    /** Runs the piped commands that have arrived, but not those that they cause. */
+    private List<InMemoryEntity.Outcome<Event, State>> runPiped() {
+        List<InMemoryEntity.Outcome<Event, State>> outcomes = new ArrayList<>();
+        for (int count = piped.size(); count > 0; count--) {
+            outcomes.add(run(piped.remove()));
+        }
+        return outcomes;
     }
 
     /**
@@ -102,20 +126,26 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
      * @throws AssertionError if no reply arrives
      */
     public <R> CommandResultWithReply<Command, Event, State, R> runCommand(Function<ActorRef<R>, Command> creator) {
+        runPiped();
         try (ReplyProbe<R> probe = new ReplyProbe<>(verifier.system())) {
             Command command = creator.apply(probe.ref());
-            verifier.command(command);
-            InMemoryEntity.Outcome<Event, State> outcome = entity.handle(command);
-            R reply = probe.receive()
+            InMemoryEntity.Outcome<Event, State> first = run(command);
+            List<InMemoryEntity.Outcome<Event, State>> outcomes = new ArrayList<>(List.of(first));
+            R reply = probe.receive(() -> outcomes.addAll(runPiped()))
                     .orElseThrow(() -> new AssertionError("Missing expected reply for command [" + command + "]."
-                            + (outcome.isUnhandled() ? " It was unhandled in state [" + outcome.state() + "]." : "")));
+                            + (first.isUnhandled() ? " It was unhandled in state [" + first.state() + "]." : "")));
             verifier.reply(reply); // A callback may have sent it.
-            return new CommandResultWithReply<>(command, outcome, reply);
+            return new CommandResultWithReply<>(
+                    command,
+                    outcomes.stream().flatMap(outcome -> outcome.events().stream()).toList(),
+                    outcomes.get(outcomes.size() - 1).state(),
+                    reply);
         }
     }
 
     /** Returns the current state. */
     public State getState() {
+        runPiped();
         return entity.state();
     }
 
@@ -193,11 +223,13 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     /** The result of a command. */
     public static class CommandResult<Command, Event, State> {
         private final Command command;
-        private final InMemoryEntity.Outcome<Event, State> outcome;
+        private final List<Event> events;
+        private final State state;
 
-        private CommandResult(Command command, InMemoryEntity.Outcome<Event, State> outcome) {
+        private CommandResult(Command command, List<Event> events, State state) {
             this.command = command;
-            this.outcome = outcome;
+            this.events = events;
+            this.state = state;
         }
 
         /** Returns the command. */
@@ -207,7 +239,7 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
         /** Returns the events that the command persisted. */
         public List<Event> events() {
-            return outcome.events();
+            return events;
         }
 
         /** Returns whether the command persisted nothing. */
@@ -230,7 +262,7 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
         /** Returns the state after the events. Later commands do not change it, even if its class is mutable. */
         public State state() {
-            return outcome.state();
+            return state;
         }
 
         /** Returns the state after the events, or throws an {@link AssertionError} if it has another type. */
@@ -244,8 +276,8 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
             extends CommandResult<Command, Event, State> {
         private final Reply reply;
 
-        private CommandResultWithReply(Command command, InMemoryEntity.Outcome<Event, State> outcome, Reply reply) {
-            super(command, outcome);
+        private CommandResultWithReply(Command command, List<Event> events, State state, Reply reply) {
+            super(command, events, state);
             this.reply = reply;
         }
 

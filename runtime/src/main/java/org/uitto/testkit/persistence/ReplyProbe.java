@@ -48,11 +48,21 @@ final class ReplyProbe<Reply> implements AutoCloseable {
         return actor.narrow();
     }
 
-    /** Waits for the first message; empty after the timeout of Pekko's test kit. */
+    /**
+     * Waits for the first message; empty after the timeout of Pekko's test kit.
+     *
+     * @param meanwhile runs every millisecond
+     */
     @SuppressWarnings("unchecked")
-    Optional<Reply> receive() {
+    Optional<Reply> receive(Runnable meanwhile) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try {
-            return Optional.ofNullable((Reply) received.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+            Object message;
+            do {
+                meanwhile.run();
+                message = received.poll(1, TimeUnit.MILLISECONDS);
+            } while (message == null && System.nanoTime() - deadlineNanos < 0);
+            return Optional.ofNullable((Reply) message);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while waiting for a reply", e);

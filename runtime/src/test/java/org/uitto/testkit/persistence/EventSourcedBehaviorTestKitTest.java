@@ -12,6 +12,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
@@ -126,6 +128,26 @@ class EventSourcedBehaviorTestKitTest {
 
         assertEquals(List.of("soup"), wrapped.restart().state().dishes);
         assertEquals(2, count.get());
+    }
+
+    @Test
+    void waitsForAReplyThatDependsOnAPipedResult() {
+        Behavior<Tab.Command> behavior = Behaviors.setup(context -> new Tab("1") {
+            @Override
+            public org.uitto.replicated.CommandHandler<Command, Event, State> commandHandler() {
+                var others = super.commandHandler();
+                return (state, command) -> command instanceof Order order && order.dishes().isEmpty()
+                        ? Effect().persist(new Ordered("water")).thenRun(() -> context.pipeToSelf(
+                                new CompletableFuture<String>().completeOnTimeout("special", 20, TimeUnit.MILLISECONDS),
+                                (dish, failure) -> new Order(List.of(dish), order.replyTo())))
+                        : others.apply(state, command);
+            }
+        });
+
+        var result = order(kit(behavior, enabledSerializationSettings()));
+
+        assertEquals(List.of(new Tab.Ordered("water"), new Tab.Ordered("special")), result.events());
+        assertEquals(List.of("water", "special"), result.state().dishes);
     }
 
     @Test

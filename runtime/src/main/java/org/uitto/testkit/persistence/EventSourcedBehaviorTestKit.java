@@ -95,7 +95,8 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     @SuppressWarnings("unchecked") // A Behavior does not declare its events and states.
     private ReplicatedBehavior<Command, Event, State> setUp() {
         piped = new ConcurrentLinkedQueue<>();
-        return (ReplicatedBehavior<Command, Event, State>) BehaviorUnwrapper.unwrap(behavior, verifier.system(), piped::add);
+        return (ReplicatedBehavior<Command, Event, State>)
+                BehaviorUnwrapper.unwrap(behavior, verifier.system(), piped::add);
     }
 
     /** Runs one command. */
@@ -137,7 +138,9 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
             verifier.reply(reply); // A callback may have sent it.
             return new CommandResultWithReply<>(
                     command,
-                    outcomes.stream().flatMap(outcome -> outcome.events().stream()).toList(),
+                    outcomes.stream()
+                            .flatMap(outcome -> outcome.events().stream())
+                            .toList(),
                     outcomes.get(outcomes.size() - 1).state(),
                     reply);
         }

@@ -136,11 +136,15 @@ class EventSourcedBehaviorTestKitTest {
             @Override
             public org.uitto.replicated.CommandHandler<Command, Event, State> commandHandler() {
                 var others = super.commandHandler();
-                return (state, command) -> command instanceof Order order && order.dishes().isEmpty()
-                        ? Effect().persist(new Ordered("water")).thenRun(() -> context.pipeToSelf(
-                                new CompletableFuture<String>().completeOnTimeout("special", 20, TimeUnit.MILLISECONDS),
-                                (dish, failure) -> new Order(List.of(dish), order.replyTo())))
-                        : others.apply(state, command);
+                return (state, command) ->
+                        command instanceof Order order && order.dishes().isEmpty()
+                                ? Effect()
+                                        .persist(new Ordered("water"))
+                                        .thenRun(() -> context.pipeToSelf(
+                                                new CompletableFuture<String>()
+                                                        .completeOnTimeout("special", 20, TimeUnit.MILLISECONDS),
+                                                (dish, failure) -> new Order(List.of(dish), order.replyTo())))
+                                : others.apply(state, command);
             }
         });
 

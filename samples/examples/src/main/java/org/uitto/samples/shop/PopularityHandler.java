@@ -25,8 +25,6 @@ public class PopularityHandler extends JdbcHandler<List<EventEnvelope<Cart.Event
                 changes.merge(removed.item(), -removed.quantity(), Long::sum);
             }
         }
-        for (Map.Entry<String, Long> change : changes.entrySet()) {
-            PopularityTable.add(transaction, tag, change.getKey(), change.getValue());
-        }
+        PopularityTable.add(transaction, tag, changes);
     }
 }

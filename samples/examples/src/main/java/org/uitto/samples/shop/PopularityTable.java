@@ -6,7 +6,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 /** The quantity of each item in all carts. Each tag has its own rows, so projections never wait for each other. */
@@ -29,23 +31,32 @@ public final class PopularityTable {
         }
     }
 
-    /** Adds {@code quantity}, which may be negative, to an item. */
-    public static void add(Transaction transaction, String tag, String item, long quantity) throws Exception {
-        if (write(transaction, UPDATE, tag, item, quantity) == 0) {
-            write(transaction, INSERT, tag, item, quantity);
+    /** Adds to the quantities of items. A change may be negative. */
+    public static void add(Transaction transaction, String tag, Map<String, Long> changes) throws Exception {
+        List<Map.Entry<String, Long>> missing = write(transaction, UPDATE, tag, List.copyOf(changes.entrySet()));
+        if (!missing.isEmpty()) {
+            write(transaction, INSERT, tag, missing);
         }
     }
 
-    private static int write(Transaction transaction, String sql, String tag, String item, long quantity)
-            throws Exception {
-        return transaction.withConnection(connection -> {
+    /** Runs {@code sql} for all changes in one round trip, and returns those that affected no row. */
+    private static List<Map.Entry<String, Long>> write(
+            Transaction transaction, String sql, String tag, List<Map.Entry<String, Long>> changes) throws Exception {
+        int[] rowCounts = transaction.withConnection(connection -> {
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
-                statement.setLong(1, quantity);
-                statement.setString(2, item);
-                statement.setString(3, tag);
-                return statement.executeUpdate();
+                for (Map.Entry<String, Long> change : changes) {
+                    statement.setLong(1, change.getValue());
+                    statement.setString(2, change.getKey());
+                    statement.setString(3, tag);
+                    statement.addBatch();
+                }
+                return statement.executeBatch();
             }
         });
+        return IntStream.range(0, rowCounts.length)
+                .filter(i -> rowCounts[i] == 0)
+                .mapToObj(changes::get)
+                .toList();
     }
 
     /** Returns the quantities of the 100 most popular items, the largest first. Blocks. */

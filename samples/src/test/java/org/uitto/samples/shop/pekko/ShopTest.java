@@ -72,7 +72,7 @@ class ShopTest {
             ActorSystem<?> system, String cart, Function<ActorRef<StatusReply<Cart.Summary>>, Cart.Command> command) {
         return ClusterSharding.get(system)
                 .entityRefFor(Cart.KEY, cart)
-                .<Cart.Summary>askWithStatus(command::apply, TIMEOUT)
+                .<Cart.Summary>askWithStatus(replyTo -> command.apply(replyTo), TIMEOUT)
                 .toCompletableFuture()
                 .join();
     }

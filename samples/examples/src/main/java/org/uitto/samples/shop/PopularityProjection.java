@@ -1,0 +1,54 @@
+package org.uitto.samples.shop;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.projection.Projection;
+import org.apache.pekko.projection.ProjectionBehavior;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.EventEnvelope;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.javadsl.SourceProvider;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
+import org.uitto.daemon.ShardedDaemonProcess;
+import org.uitto.daemon.ShardedDaemonProcessSettings;
+import org.uitto.query.javadsl.ReplicatedReadJournal;
+
+/** Runs one projection per cart tag, each on one node of the cluster. Every event is applied exactly once. */
+public final class PopularityProjection {
+    private static final String READ_JOURNAL = ReplicatedReadJournal.Identifier();
+
+    private PopularityProjection() {}
+
+    /**
+     * Starts the projections. Call it on every node.
+     *
+     * @param handlers creates the handler of a tag
+     */
+    public static void init(ActorSystem<?> system, DataSource database, Function<String, PopularityHandler> handlers) {
+        ShardedDaemonProcess.get(system)
+                .init(
+                        ProjectionBehavior.Command.class,
+                        "popularity",
+                        Cart.TAGS.size(),
+                        index -> ProjectionBehavior.create(create(system, database, handlers, Cart.TAGS.get(index))),
+                        ShardedDaemonProcessSettings.create(system),
+                        Optional.of(ProjectionBehavior.stopMessage()));
+    }
+
+    private static Projection<EventEnvelope<Cart.Event>> create(
+            ActorSystem<?> system, DataSource database, Function<String, PopularityHandler> handlers, String tag) {
+        SourceProvider<Offset, EventEnvelope<Cart.Event>> events =
+                EventSourcedProvider.eventsByTag(system, READ_JOURNAL, tag);
+        return JdbcProjection.groupedWithin(
+                        ProjectionId.of("popularity", tag),
+                        events,
+                        () -> new Transaction(database),
+                        () -> handlers.apply(tag),
+                        system)
+                .withGroup(500, Duration.ofMillis(10));
+    }
+}

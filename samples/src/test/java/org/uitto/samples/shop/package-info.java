@@ -1,0 +1,5 @@
+/** Tests and the benchmark of the shop on three processes. */
+@NullMarked
+package org.uitto.samples.shop;
+
+import org.jspecify.annotations.NullMarked;

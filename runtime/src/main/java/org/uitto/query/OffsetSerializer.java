@@ -6,10 +6,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.uitto.events.CompactOffsets;
 
-/**
- * Serializes a {@link ReplicatedOffset} for an offset store. Every actor system loads this class, so it must load without
- * {@code pekko-persistence-query}.
- */
+/** Serializes a {@link ReplicatedOffset} for an offset store. */
 @InternalApi
 public final class OffsetSerializer extends SerializerWithStringManifest {
     /** One character, because Pekko Projections stores it with the identifier and a colon in four. */

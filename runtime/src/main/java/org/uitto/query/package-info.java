@@ -1,6 +1,6 @@
 /**
  * The offsets of the Pekko Persistence Query plugin {@code uitto.query}, which reads the events of replicated actors and
- * entities. Needs {@code pekko-persistence-query} on the class path, which {@code uitto-runtime} does not bring in.
+ * entities.
  */
 @NullMarked
 package org.uitto.query;

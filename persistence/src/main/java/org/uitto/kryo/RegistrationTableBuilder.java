@@ -29,8 +29,11 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     private final Map<Class<?>, RegisteredType> byClass = new LinkedHashMap<>();
     private final Map<Integer, RegisteredType> byId = new HashMap<>();
 
+    /** The id of the runtime's {@code EntityRef}, for which an application may have a serializer of its own. */
+    private static final int ENTITY_REF_ID = 499;
+
     /** The ids of built-in types that an application may register again under its own id. */
-    private final Set<Integer> overridable = new HashSet<>();
+    private final Set<Integer> overridable = new HashSet<>(Set.of(ENTITY_REF_ID));
 
     private final ActorRefSerializer actorRefs;
     private final KryoLimits limits;
@@ -143,7 +146,9 @@ final class RegistrationTableBuilder implements KryoRegistrations {
                             + "). Give it another id, such as " + freeId() + ".");
         }
         RegisteredType sameClass = byClass.get(added.type());
-        if (sameClass != null && !overridable.contains(sameClass.id())) {
+        if (sameClass != null && overridable.contains(added.id())) {
+            return; // The application's registrar was called first.
+        } else if (sameClass != null && !overridable.contains(sameClass.id())) {
             throw refused(
                     added,
                     "the class has the id " + sameClass.id() + " already (" + sameClass.origin()

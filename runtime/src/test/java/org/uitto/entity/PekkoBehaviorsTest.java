@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +39,8 @@ import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoRegistrar;
+import org.uitto.kryo.KryoRegistrations;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.CommandHandlerBuilder;
@@ -313,6 +316,32 @@ class PekkoBehaviorsTest {
                     value.toString(),
                     host.handle(host.handle(host.emptyState(), command).state(), command)
                             .reply());
+        }
+    }
+
+    /** Registers EntityRef as an application for release 0.2 had to. */
+    public static final class OwnRegistrar implements KryoRegistrar {
+        @Override
+        @SuppressWarnings({"unchecked", "rawtypes"})
+        public void register(KryoRegistrations registrations) {
+            registrations.register(
+                    (Class) EntityRef.class,
+                    7100,
+                    new EntityRefSerializer(registrations.actorRefs().system()));
+        }
+    }
+
+    @Test
+    void keepsTheIdThatAnApplicationHasGivenEntityRef() throws KryoSerializationException {
+        for (String name : List.of("before-uitto", "we-follow-uitto")) {
+            ActorTestKit kit = ActorTestKit.create(
+                    ConfigFactory.parseMap(Map.of("uitto.kryo.registrars." + name, OwnRegistrar.class.getName()))
+                            .withFallback(ConfigFactory.load()));
+            try {
+                assertEquals(7100, KryoCodec.get(kit.system()).idOf(new EntityRef<>(kit.system(), DIALS, "left")));
+            } finally {
+                kit.shutdownTestKit();
+            }
         }
     }
 

@@ -174,6 +174,24 @@ public class CommandHandlerBuilder<Command, Event, State> implements CommandHand
             return orElse((ForState<Command, Event, T, State>) other);
         }
 
+        /** Like the overload for a {@code BiFunction}; see {@link StateAndMessageFunction}. */
+        public <C extends Command> ForState<Command, Event, S, State> onCommand(
+                Class<C> type, StateAndMessageFunction<S, C, Effect<Event, State>> handler) {
+            return onCommand(type, (BiFunction<S, C, Effect<Event, State>>) handler);
+        }
+
+        /** Like the overload for a {@code BiFunction}; see {@link StateAndMessageFunction}. */
+        public ForState<Command, Event, S, State> onCommand(
+                Predicate<Command> predicate, StateAndMessageFunction<S, Command, Effect<Event, State>> handler) {
+            return on(predicate, handler);
+        }
+
+        /** Like the overload for a {@code BiFunction}; see {@link StateAndMessageFunction}. */
+        public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
+                StateAndMessageFunction<S, Command, Effect<Event, State>> handler) {
+            return on(command -> true, handler).builder;
+        }
+
         @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.
         private ForState<Command, Event, S, State> on(
                 Predicate<? super Command> command, BiFunction<S, Command, Effect<Event, State>> handler) {

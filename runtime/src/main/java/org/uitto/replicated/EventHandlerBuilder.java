@@ -137,6 +137,17 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
             return orElse((ForState<T, State, Event>) other);
         }
 
+        /** Like the overload for a {@code BiFunction}; see {@link StateAndMessageFunction}. */
+        public <E extends Event> ForState<S, State, Event> onEvent(
+                Class<E> type, StateAndMessageFunction<S, E, State> handler) {
+            return onEvent(type, (BiFunction<S, E, State>) handler);
+        }
+
+        /** Like the overload for a {@code BiFunction}; see {@link StateAndMessageFunction}. */
+        public EventHandlerBuilder<State, Event> onAnyEvent(StateAndMessageFunction<S, Event, State> handler) {
+            return on(event -> true, handler).builder;
+        }
+
         @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.
         private ForState<S, State, Event> on(Predicate<? super Event> event, BiFunction<S, Event, State> handler) {
             add(new Case<>(state, event, (BiFunction<State, Event, State>) handler));

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.uitto.replicated.CommandHandlerBuilder.ForState;
 import org.uitto.replicated.Effect;
+import org.uitto.replicated.StateAndMessageFunction;
 
 /**
  * Builds the cases of a {@link CommandHandler} for a subset of the states.
@@ -69,6 +70,26 @@ public final class CommandHandlerBuilderByState<Command, S extends State, State>
     @Override
     public CommandHandlerBuilder<Command, State> onAnyCommand(Supplier<Effect<State, State>> handler) {
         return onAnyCommand((state, command) -> handler.get());
+    }
+
+    @Override
+    public <C extends Command> CommandHandlerBuilderByState<Command, S, State> onCommand(
+            Class<C> type, StateAndMessageFunction<S, C, Effect<State, State>> handler) {
+        super.onCommand(type, handler);
+        return this;
+    }
+
+    @Override
+    public CommandHandlerBuilderByState<Command, S, State> onCommand(
+            Predicate<Command> predicate, StateAndMessageFunction<S, Command, Effect<State, State>> handler) {
+        super.onCommand(predicate, handler);
+        return this;
+    }
+
+    @Override
+    public CommandHandlerBuilder<Command, State> onAnyCommand(
+            StateAndMessageFunction<S, Command, Effect<State, State>> handler) {
+        return onAnyCommand((BiFunction<S, Command, Effect<State, State>>) handler);
     }
 
     @Override

@@ -15,7 +15,6 @@ import org.uitto.kryo.KryoSerializationException;
 /** Checks a serializer against golden bytes, every truncation of them, and random corruption. */
 public final class LayoutCheck {
     private static final int MUTATIONS = 20_000;
-    private static final int WARM_UP_MUTATIONS = 2_000;
     private static final long ALLOWED_BYTES = 256 * 1024;
 
     private final KryoCodec codec;
@@ -46,13 +45,12 @@ public final class LayoutCheck {
     /** Asserts that corrupt bytes of {@code value} give an error or a value, with bounded allocation. */
     public void mutations(Object value, long seed) throws KryoSerializationException {
         byte[] bytes = codec.toBytes(value);
-        warmUp(value, bytes, new SplittableRandom(~seed));
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] damaged = corrupt(bytes, random);
-            long before = threads.getCurrentThreadAllocatedBytes();
-            isRefused(value, damaged);
-            long allocatedBytes = threads.getCurrentThreadAllocatedBytes() - before;
+            long first = allocatedByReading(value, damaged);
+            // The first use of an error path loads its classes, which counts as allocation too.
+            long allocatedBytes = first < ALLOWED_BYTES ? first : allocatedByReading(value, damaged);
             assertTrue(
                     allocatedBytes < ALLOWED_BYTES,
                     () -> allocatedBytes + " bytes allocated for "
@@ -60,11 +58,10 @@ public final class LayoutCheck {
         }
     }
 
-    /** Loads the classes of the error paths with other inputs, because class loading counts as allocation too. */
-    private void warmUp(Object value, byte[] bytes, SplittableRandom random) throws KryoSerializationException {
-        for (int i = 0; i < WARM_UP_MUTATIONS; i++) {
-            isRefused(value, corrupt(bytes, random));
-        }
+    private long allocatedByReading(Object value, byte[] bytes) throws KryoSerializationException {
+        long before = threads.getCurrentThreadAllocatedBytes();
+        isRefused(value, bytes);
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     private static byte[] corrupt(byte[] bytes, SplittableRandom random) {

@@ -21,6 +21,7 @@ import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -160,13 +161,14 @@ final class EntityActorContext<Command> implements InvocationHandler {
         }
         RecipientRef<Object> target = (RecipientRef<Object>) arguments[1];
         Duration timeout = (Duration) arguments[2];
-        return method.getName().equals("ask")
+        CompletionStage<?> reply = method.getName().equals("ask")
                 ? AskPattern.ask(target, (Function<ActorRef<Object>, Object>) arguments[3], timeout, system.scheduler())
                 : AskPattern.askWithStatus(
                         target,
                         (Function<ActorRef<StatusReply<Object>>, Object>) arguments[3],
                         timeout,
                         system.scheduler());
+        return CompletionStageConverter.of(system, reply);
     }
 
     private void pipeToSelf(CompletionStage<?> result, Function2<Object, Throwable, Command> toCommand) {

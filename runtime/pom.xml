@@ -143,6 +143,7 @@
             <include>org/uitto/backup/Restor*.java</include>
             <include>org/uitto/backup/package-info.java</include>
             <include>org/uitto/balance/*.java</include>
+            <include>org/uitto/daemon/*.java</include>
             <include>org/uitto/entity/*.java</include>
             <include>org/uitto/entity/importing/*.java</include>
             <include>org/uitto/events/*.java</include>
@@ -155,11 +156,15 @@
             <include>org/uitto/loop/package-info.java</include>
             <include>org/uitto/metrics/*.java</include>
             <include>org/uitto/projection/*.java</include>
+            <include>org/uitto/query/ReplicatedOffset.java</include>
+            <include>org/uitto/query/*dsl/*.java</include>
+            <include>org/uitto/query/package-info.java</include>
             <include>org/uitto/recovery/Recovery.java</include>
             <include>org/uitto/recovery/RecoveryOutcome.java</include>
             <include>org/uitto/recovery/RecoveryPlan.java</include>
             <include>org/uitto/recovery/package-info.java</include>
             <include>org/uitto/replicated/*.java</include>
+            <include>org/uitto/replicated/state/*.java</include>
             <include>org/uitto/role/*Status.java</include>
             <include>org/uitto/role/package-info.java</include>
             <include>org/uitto/scaladsl/*.java</include>
@@ -173,6 +178,7 @@
             <include>org/uitto/testkit/Sequential*.java</include>
             <include>org/uitto/testkit/Story.java</include>
             <include>org/uitto/testkit/package-info.java</include>
+            <include>org/uitto/testkit/persistence/*.java</include>
             <include>org/uitto/tls/Certificates.java</include>
             <include>org/uitto/tls/NodeKeys.java</include>
             <include>org/uitto/tls/package-info.java</include>
@@ -182,6 +188,7 @@
             <exclude>org/uitto/backup/BackupCluster.java</exclude>
             <exclude>org/uitto/replicated/Engine.java</exclude>
             <exclude>org/uitto/replicated/Inside.java</exclude>
+            <exclude>org/uitto/replicated/NumberedEvent.java</exclude>
             <exclude>org/uitto/replicated/Proxy*.java</exclude>
             <exclude>org/uitto/replicated/ReplicaInput.java</exclude>
             <exclude>org/uitto/replicated/ReplicatedRegistrar.java</exclude>
@@ -197,7 +204,7 @@
           <groups>
             <group>
               <title>For applications</title>
-              <packages>org.uitto:org.uitto.entity:org.uitto.entity.importing:org.uitto.events:org.uitto.lease:org.uitto.projection:org.uitto.replicated:org.uitto.scaladsl:org.uitto.testkit</packages>
+              <packages>org.uitto:org.uitto.daemon:org.uitto.entity:org.uitto.entity.importing:org.uitto.events:org.uitto.lease:org.uitto.projection:org.uitto.query*:org.uitto.replicated*:org.uitto.scaladsl:org.uitto.testkit*</packages>
             </group>
             <group>
               <title>To run them</title>

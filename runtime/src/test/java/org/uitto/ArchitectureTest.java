@@ -26,11 +26,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.uitto.log.Lineage;
+import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.erasure.ErasingHost;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
@@ -181,15 +183,28 @@ class ArchitectureTest {
                         usedOnlyIn(List.of("org.uitto.wire..")),
                         usedOnlyIn(List.of("org.uitto.testkit..")),
                         usedOnlyIn(List.of("org.uitto.loop..")),
-                        usedOnlyIn(List.of("org.uitto.lease..", "org.apache.pekko.coordination..")),
+                        usedOnlyIn(
+                                List.of("org.uitto.lease..", "org.apache.pekko.coordination.."), "org.uitto.daemon.."),
+                        usedOnlyIn(List.of("org.uitto.daemon..")),
+                        usedOnlyIn(List.of("org.uitto.scaladsl..")),
+                        usedOnlyIn(List.of("org.uitto.query..")),
                         usedOnlyIn(
                                 List.of("org.uitto.entity.."),
                                 "org.uitto.events..",
                                 "org.uitto.projection..",
+                                "org.uitto.query..",
+                                "org.uitto.scaladsl..",
                                 "org.uitto.testkit.."),
-                        usedOnlyIn(List.of("org.uitto.events..", "org.uitto.projection.."), "org.uitto.testkit.."),
+                        usedOnlyIn(
+                                List.of("org.uitto.events..", "org.uitto.projection.."),
+                                "org.uitto.query..",
+                                "org.uitto.testkit.."),
                         usedOnlyIn(List.of("org.apache.pekko.projection.."), "org.uitto.projection.."),
-                        usedOnlyIn(List.of("org.uitto.entity.importing..", "org.apache.pekko.persistence.query..")),
+                        usedOnlyIn(List.of("org.uitto.entity.importing..")),
+                        usedOnlyIn(
+                                List.of("org.uitto.journal.query..", "org.apache.pekko.persistence.query.."),
+                                "org.uitto.entity.importing..",
+                                "org.uitto.query.."),
                         usedOnlyIn(List.of("org.uitto.metrics..", "io.micrometer..")),
                         usedOnlyIn(List.of("org.uitto.tracing..", "io.opentelemetry..")))
                 .forEach(rule -> rule.check(all));
@@ -211,6 +226,8 @@ class ArchitectureTest {
                             NestedBehaviorAdapter.class,
                             NestedBehaviorTimers.class,
                             NestedBehaviorHost.class,
+                            BehaviorSerializabilityCheck.class,
+                            ErasingHost.class,
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
                             CommandRouter.class,

@@ -49,8 +49,11 @@ class PublicApiTest {
             "org.uitto.InvalidSettings",
             "org.uitto.RoleChanged",
             "org.uitto.replicated.ReplicatedBehavior",
+            "org.uitto.replicated.EventSourcedBehaviorWithEnforcedReplies",
+            "org.uitto.replicated.state.",
             "org.uitto.replicated.ReplicatedFlow",
             "org.uitto.replicated.ReplicationException",
+            "org.uitto.replicated.ReplicaSignal",
             "org.uitto.replicated.Rehearsal",
             "org.uitto.replicated.Immutable",
             "org.uitto.replicated.LineageAware",
@@ -60,6 +63,14 @@ class PublicApiTest {
             "org.uitto.entity.",
             "org.uitto.events.",
             "org.uitto.projection.",
+            "org.uitto.query.ReplicatedOffset",
+            "org.uitto.query.javadsl.",
+            "org.uitto.query.scaladsl.",
+            "org.uitto.journal.query.javadsl.",
+            "org.uitto.journal.query.scaladsl.",
+            "org.uitto.daemon.",
+            "org.uitto.scaladsl.",
+            "org.uitto.testkit.persistence.",
             "org.uitto.health.",
             "org.uitto.lease.Leases",
             "org.uitto.lease.ReplicatedLease",
@@ -250,12 +261,17 @@ class PublicApiTest {
         Set<String> documentedTypes = documentedTypes("persistence");
         documentedTypes.addAll(documentedTypes("runtime"));
 
+        Set<String> missing = API_TYPES.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .map(JavaClass::getName)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> surplus = new TreeSet<>(documentedTypes);
+        surplus.removeAll(missing);
+        missing.removeAll(documentedTypes);
+
         assertEquals(
-                API_TYPES.stream()
-                        .filter(JavaClass::isTopLevelClass)
-                        .map(JavaClass::getName)
-                        .collect(Collectors.toCollection(TreeSet::new)),
-                documentedTypes,
-                "sourceFileIncludes in the modules' pom.xml must list exactly the public API");
+                List.of(Set.of(), Set.of()),
+                List.of(missing, surplus),
+                "[missing from, surplus in] sourceFileIncludes in the modules' pom.xml");
     }
 }

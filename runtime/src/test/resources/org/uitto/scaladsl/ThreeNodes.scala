@@ -41,8 +41,12 @@ object ThreeNodes {
 
   private def eventually(check: => Unit): Unit = {
     val deadline = 60.seconds.fromNow
-    while (Try(check).isFailure && deadline.hasTimeLeft()) Thread.sleep(50)
-    check
+    var result = Try(check)
+    while (result.isFailure && deadline.hasTimeLeft()) {
+      Thread.sleep(50)
+      result = Try(check)
+    }
+    result.get
   }
 
   private def withCodec[T](ids: Config)(use: KryoCodec => T): T = {

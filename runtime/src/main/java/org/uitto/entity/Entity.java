@@ -39,6 +39,9 @@ public final class Entity<Command, E> {
      */
     private static final List<String> PLACEHOLDER_IDS = List.of("-", "0", new UUID(0, 0).toString());
 
+    /** Ids that reveal a factory which changes the case of an id, or encodes or decodes it, for the persistence id. */
+    private static final List<String> CONVERTIBLE_IDS = List.of("Aa", "a-_.:/ %20a");
+
     /** The signals that an entity receives when it is activated. The others concern replicas. */
     private static final Set<Class<?>> DELIVERED_SIGNALS =
             Set.of(ReplicaSignal.RecoveryCompleted.class, ReplicaSignal.LeadershipGained.class);
@@ -207,19 +210,47 @@ public final class Entity<Command, E> {
         for (String id : PLACEHOLDER_IDS) {
             try {
                 ReplicatedBehavior<Command, ?, ?> example = behavior(system, id);
-                String persistenceId = example instanceof PersistentBehavior<?, ?, ?> persistent
-                        ? persistent.persistenceId().id()
-                        : typeKey.persistenceIdOf(id);
+                String persistenceId = persistenceIdOf(example, id);
                 Optional<String> prefix = persistenceId.endsWith(id)
                         ? Optional.of(persistenceId.substring(0, persistenceId.length() - id.length()))
                         : Optional.empty();
-                return new EntityTypeInfo(typeKey, NestedBehaviorAdapter.hasTags(example), prefix);
+                return new EntityTypeInfo(
+                        typeKey,
+                        NestedBehaviorAdapter.hasTags(example),
+                        example instanceof PersistentBehavior
+                                ? prefix.filter(text -> precedesUnchangedIds(system, text))
+                                : prefix,
+                        persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|'))));
             } catch (Throwable e) {
                 system.log()
                         .debug("Cannot inspect entity type {}", typeKey.name(), ApplicationExceptionPolicy.contain(e));
             }
         }
-        return new EntityTypeInfo(typeKey, false, Optional.of(typeKey.persistenceIdOf("")));
+        return new EntityTypeInfo(typeKey, false, Optional.of(typeKey.persistenceIdOf("")), typeKey.name());
+    }
+
+    private String persistenceIdOf(ReplicatedBehavior<Command, ?, ?> behavior, String id) {
+        return behavior instanceof PersistentBehavior<?, ?, ?> persistent
+                ? persistent.persistenceId().id()
+                : typeKey.persistenceIdOf(id);
+    }
+
+    private boolean precedesUnchangedIds(ActorSystem<?> system, String prefix) {
+        for (String id : CONVERTIBLE_IDS) {
+            try {
+                if (!persistenceIdOf(behavior(system, id), id).equals(prefix + id)) {
+                    return false;
+                }
+            } catch (Throwable e) {
+                system.log()
+                        .debug(
+                                "Entity type {} rejects the id {}",
+                                typeKey.name(),
+                                id,
+                                ApplicationExceptionPolicy.contain(e));
+            }
+        }
+        return true;
     }
 
     private ReplicatedBehavior<Command, ?, ?> example(ActorSystem<?> system) {

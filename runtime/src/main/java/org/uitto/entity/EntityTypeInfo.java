@@ -8,6 +8,7 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param hasTags whether its events may have tags
  * @param idPrefix the text before the entity id in its persistence ids; empty if they do not end with the entity id
+ * @param entityType the text before the first "|" of its persistence ids, by which queries by slices name it
  */
 @InternalApi
-public record EntityTypeInfo(EntityTypeKey<?> key, boolean hasTags, Optional<String> idPrefix) {}
+public record EntityTypeInfo(EntityTypeKey<?> key, boolean hasTags, Optional<String> idPrefix, String entityType) {}

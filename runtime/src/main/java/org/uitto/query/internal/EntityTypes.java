@@ -14,25 +14,27 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityTypeInfo;
 import org.uitto.entity.EntityTypeKey;
 
-/** The entity types that this actor system has initialized or is configured to read. Append-only and thread-safe. */
+/** The entity types that this actor system has initialized or is configured to read. None is ever removed. Thread-safe. */
 final class EntityTypes {
     private final List<EntityTypeInfo> types = new ArrayList<>();
     private CompletableFuture<Void> nextAddition = new CompletableFuture<>();
 
     EntityTypes(ActorSystem<?> system, List<String> configured) {
-        ClusterSharding.get(system).onEntityType(this::add);
         configured.forEach(name -> add(withDefaults(name)));
+        ClusterSharding.get(system).onEntityType(this::add);
     }
 
     /** Describes a type of which only the name is known. */
     static EntityTypeInfo withDefaults(String name) {
-        return new EntityTypeInfo(new EntityTypeKey<>(name), true, Optional.of(name + "|"));
+        return new EntityTypeInfo(new EntityTypeKey<>(name), true, Optional.of(name + "|"), name);
     }
 
+    /** Replaces an earlier description of the type, because that of a configured type only assumes the defaults. */
     private void add(EntityTypeInfo type) {
         CompletableFuture<Void> addition;
         synchronized (this) {
             if (types.stream().anyMatch(known -> known.key().equals(type.key()))) {
+                types.replaceAll(known -> known.key().equals(type.key()) ? type : known);
                 return;
             }
             types.add(type);

@@ -44,8 +44,12 @@ public final class EventQueries {
      */
     private record Stored(
             String source, EventOffset offset, String persistenceId, long sequenceNr, Object event, long timestamp) {
-        EventEnvelope envelope(ReplicatedOffset whole, long number) {
-            return new EventEnvelope(whole, persistenceId, number, event, timestamp);
+        Stored withSequenceNr(long number) {
+            return new Stored(source, offset, persistenceId, number, event, timestamp);
+        }
+
+        EventEnvelope envelope(ReplicatedOffset whole) {
+            return new EventEnvelope(whole, persistenceId, sequenceNr, event, timestamp);
         }
     }
 
@@ -143,6 +147,8 @@ public final class EventQueries {
                 .findFirst()
                 .or(() -> types.known(type -> type.key().name().equals(entityType)).stream()
                         .findFirst())
+                .or(() -> types.known(type -> type.entityType().equals(entityType)).stream()
+                        .findFirst())
                 .orElseGet(() -> EntityTypes.withDefaults(entityType));
     }
 
@@ -157,13 +163,33 @@ public final class EventQueries {
         }
         return deferred(() -> {
             AtomicLong last = new AtomicLong();
-            return eventsOf(persistenceId, mode)
-                    .map(event -> event.envelope(
-                            ReplicatedOffset.NONE.with(event.source(), event.offset()),
-                            last.updateAndGet(before -> event.sequenceNr() > 0 ? event.sequenceNr() : before + 1)))
-                    .takeWhile(envelope -> envelope.sequenceNr() < to, true)
-                    .filter(envelope -> envelope.sequenceNr() >= from && envelope.sequenceNr() <= to);
+            return upTo(
+                            eventsOf(persistenceId, mode)
+                                    .map(event -> event.withSequenceNr(last.updateAndGet(
+                                            before -> event.sequenceNr() > 0 ? event.sequenceNr() : before + 1))),
+                            to,
+                            mode)
+                    .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to)
+                    .map(event -> event.envelope(ReplicatedOffset.NONE.with(event.source(), event.offset())));
         });
+    }
+
+    /**
+     * Completes after the events with the number {@code to}, or with the first later one. An import may have split one event into several
+     * with the same number, which are in one log entry. A live query cannot wait to see whether another follows. For one materialization.
+     */
+    private static Source<Stored, NotUsed> upTo(Source<Stored, NotUsed> stored, long to, QueryMode mode) {
+        long[] lastIndex = {Long.MAX_VALUE};
+        return stored.takeWhile(event -> event.offset().index() <= lastIndex[0])
+                .takeWhile(
+                        event -> {
+                            if (event.sequenceNr() != to) {
+                                return event.sequenceNr() < to;
+                            }
+                            lastIndex[0] = event.offset().index();
+                            return mode == QueryMode.CURRENT && event.offset().part() > 0;
+                        },
+                        true);
     }
 
     private Source<Stored, NotUsed> eventsOf(String persistenceId, QueryMode mode) {
@@ -245,7 +271,7 @@ public final class EventQueries {
         ReplicatedOffset[] latest = {start};
         return stored.map(event -> {
             latest[0] = latest[0].with(event.source(), event.offset());
-            return event.envelope(latest[0], event.sequenceNr());
+            return event.envelope(latest[0]);
         });
     }
 

@@ -55,6 +55,7 @@ import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.journal.query.javadsl.SegmentReadJournal;
 import org.uitto.log.MembershipChange;
+import org.uitto.query.javadsl.ReplicatedReadJournal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.samples.docs.OneNode;
 import org.uitto.samples.moving.Lockers.Content;
@@ -158,6 +159,27 @@ class MovedLockersTest {
                         .source(() -> CompletableFuture.completedFuture(Optional.empty())));
         assertEquals(
                 new Content("coat"), get(projected.runWith(Sink.head(), system)).event());
+    }
+
+    @Test
+    void queriesReturnAllPartsOfAnEventThatTheImportHasSplit() throws Exception {
+        host(Lockers.PortedLogged::new);
+        run(new Lockers.FormerLogged(persistenceId("a"), "old-journal"), "coat", "hat");
+        get(EntityImport.of(system, key, "old-journal.query")
+                .translating(event -> List.of(new Content("none"), event))
+                .finish());
+        put("a", "bag");
+        ReplicatedReadJournal queries = PersistenceQuery.get(system)
+                .getReadJournalFor(ReplicatedReadJournal.class, ReplicatedReadJournal.Identifier());
+
+        List<String> all = List.of("1 none", "1 coat", "2 none", "2 hat", "3 bag");
+        for (int to = 1; to <= 3; to++) {
+            assertEquals(
+                    all.subList(0, Math.min(all.size(), 2 * to)),
+                    get(queries.currentEventsByPersistenceId(persistenceId("a").id(), 0, to)
+                            .map(next -> next.sequenceNr() + " " + ((Content) next.event()).item())
+                            .runWith(Sink.seq(), system)));
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -222,6 +223,26 @@ class ReadJournalTest {
         assertEquals(
                 Set.of("Gas|g", "a.water", "b.water"),
                 Set.copyOf(all(journal.persistenceIds().take(3))));
+    }
+
+    @Test
+    @Tag("thorough")
+    void findsEntitiesWhoseFactoryConvertsTheIdEvenIfTheirTypeIsConfigured() throws Exception {
+        start("uitto.query.entity-types = [" + WATER.name() + "]");
+        ClusterSharding.get(system)
+                .init(Entity.of(
+                        WATER,
+                        context -> new Meter(
+                                PersistenceId.of("H2O", context.getEntityId().toLowerCase(Locale.ROOT)))));
+        submit(WATER, "Kitchen", 7);
+
+        assertEquals(List.of("H2O|kitchen"), all(journal.currentPersistenceIds()));
+        assertEquals(List.of(7), values(all(journal.currentEventsByPersistenceId("H2O|kitchen", 0, 99))));
+        int slice = journal.sliceForPersistenceId("H2O|kitchen");
+        assertEquals(
+                List.of(new Reading(7)),
+                all(journal.<Reading>currentEventsBySlices("H2O", slice, slice, START)
+                        .map(next -> next.event())));
     }
 
     /** Has no tagger, so it can run as a single actor. */

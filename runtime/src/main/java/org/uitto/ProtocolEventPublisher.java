@@ -84,7 +84,8 @@ final class ProtocolEventPublisher implements LocalReplicaRunner.Listener {
             progressListeners.remove(listener);
             listeners.remove(listener); // It would fail on every message and slow down the protocol.
             LOG.error(
-                    "A listener of Operations.tap failed on {} and was unsubscribed",
+                    "A listener registered with Operations.tap threw an exception for the protocol event {}"
+                            + " and was unsubscribed",
                     event,
                     ApplicationExceptionPolicy.contain(e));
         }

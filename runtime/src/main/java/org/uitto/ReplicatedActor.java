@@ -65,7 +65,8 @@ public final class ReplicatedActor<Command> {
      */
     public ReplicatedActor<Command> withInitialMembers(String... nodes) {
         if (nodes.length == 0) {
-            throw new IllegalArgumentException("Specify at least one of the nodes in uitto.members");
+            throw new IllegalArgumentException(
+                    "withInitialMembers was called without nodes. Specify at least one of the nodes in uitto.members");
         }
         return new ReplicatedActor<>(
                 group,

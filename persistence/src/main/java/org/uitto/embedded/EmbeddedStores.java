@@ -104,7 +104,7 @@ public final class EmbeddedStores {
         try {
             held.close();
         } catch (IOException e) {
-            throw new ConfigurationException("A folder cannot be used: " + e, e);
+            throw new ConfigurationException("Cannot release the lock on the journal or snapshot folder: " + e, e);
         }
     }
 }

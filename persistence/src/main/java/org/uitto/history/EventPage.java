@@ -26,7 +26,8 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
     /** Throws an {@link IllegalArgumentException} if the range is invalid. */
     public EventPage {
         if (firstIndex < 1 || lastIndex < firstIndex - 1) {
-            throw new IllegalArgumentException("Invalid page range: from index " + firstIndex + " to " + lastIndex);
+            throw new IllegalArgumentException(
+                    "Invalid range for a page of events: from log index " + firstIndex + " to " + lastIndex);
         }
     }
 

@@ -196,7 +196,10 @@ public final class RewritableHistory extends AbstractPersistentActor {
         if (copy == null) {
             copy = new Copy(request);
         } else {
-            request.done().completeExceptionally(new IllegalStateException("the previous rewrite has not ended yet"));
+            request.done()
+                    .completeExceptionally(
+                            new IllegalStateException(
+                                    "Cannot rewrite the event history without the erased entities: the previous rewrite is still in progress"));
         }
     }
 

@@ -242,7 +242,7 @@ final class JournalWriter {
         try {
             completionExecutor.execute(new Completions(done));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The actor system terminated before {} requests were completed.", done.size(), e);
+            LOG.debug("The actor system terminated before the journal could reply to {} requests.", done.size(), e);
         }
     }
 

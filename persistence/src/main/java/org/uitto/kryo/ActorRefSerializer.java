@@ -71,7 +71,7 @@ public final class ActorRefSerializer extends ImmutableSerializer<ActorRef<?>> {
     private static String readPath(Input input) {
         String path = input.readString();
         if (path == null) {
-            throw new KryoException("An actor reference has no path.");
+            throw new KryoException("Cannot deserialize an actor reference: its path is null.");
         }
         return path;
     }

@@ -142,7 +142,9 @@ public final class AskHome {
         if (!text.startsWith(ASK)) {
             return inFull.apply(text);
         }
-        AskHome home = ENTERED.get().orElseThrow(() -> new KryoException("An actor reference has no address."));
+        AskHome home = ENTERED.get()
+                .orElseThrow(() -> new KryoException(
+                        "Cannot deserialize the reply-to reference of an ask: the data has no address for it."));
         if (!text.startsWith(BACK_REFERENCE)) {
             return byPath.apply(home.tempPath.child(text.substring(ASK.length())));
         } else if (text.startsWith(NUMBERED)) {

@@ -331,7 +331,8 @@ final class BuiltInTypes implements JavaTimeSerializers.Sink {
         @Override
         public void write(Kryo kryo, Output output, StatusReply<?> reply) {
             if (!reply.isSuccess()) {
-                throw new KryoException("A StatusReply with an error must use Pekko's own serializer.");
+                throw new KryoException(
+                        "Cannot serialize a StatusReply error with Kryo: errors need Pekko's own serializer.");
             }
             kryo.writeClassAndObject(output, reply.getValue());
         }

@@ -105,7 +105,7 @@ public final class RestingValue {
     /** Like {@link #read(Kryo, Input)}, for a serializer that has already read the class, {@code written}. */
     public static RestingValue read(Kryo kryo, Input input, @Nullable Registration written) {
         if (written == null) {
-            throw new KryoException("Expected a value, but found null.");
+            throw new KryoException("Cannot deserialize a stored value: the data contains null in its place.");
         }
         UittoKryo own = (UittoKryo) kryo;
         own.beginStandalone();

@@ -102,7 +102,8 @@ public final class SerializerBindings {
     /** Reads the result of {@link #toBinary}. Throws whatever the serializer throws, including checked exceptions. */
     public Object fromBinary(int serializerId, String manifest, byte[] bytes) {
         return Objects.requireNonNull(
-                serialization().deserialize(bytes, serializerId, manifest).get(), "The serializer returned null");
+                serialization().deserialize(bytes, serializerId, manifest).get(),
+                "The serializer's fromBinary returned null");
     }
 
     /** Returns a checksum of a value that {@link #fromBinary} has just returned. Unlike its bytes, it is the same for equal values. */

@@ -147,8 +147,8 @@ public final class StoredValue {
             byte[] schemas = input.readBytes(input.readVarInt(true));
             read.add(new ShapeReader(((UittoKryo) kryo).schemas()).read(schemas, 0, schemas.length));
         } else if (number < 0 || number > read.size()) {
-            throw new KryoException(
-                    "A stored value refers to schema set " + number + ", but only " + read.size() + " have been read.");
+            throw new KryoException("Cannot deserialize a stored value: it refers to set " + number
+                    + " of class schemas, but the data has defined only " + read.size() + " sets so far.");
         }
         return new StoredValue(input.readBytes(input.readVarInt(true)), read.get(number));
     }

@@ -16,7 +16,7 @@ final class UnregisteredClassInGraph extends KryoException {
     private final transient List<String> innermostFirst = new ArrayList<>();
 
     UnregisteredClassInGraph(Class<?> type) {
-        super("Class " + type.getName() + " has no id.");
+        super("Class " + type.getName() + " has no Kryo id.");
         this.type = type;
     }
 

@@ -67,12 +67,13 @@ public record Configuration(
         }
         for (Set<NodeId> part : Arrays.asList(voters, outgoing, target)) {
             if (!members.keySet().containsAll(part)) {
-                throw new IllegalArgumentException(part + " are not all among the members " + members.keySet());
+                throw new IllegalArgumentException("Invalid group configuration: the voters " + part
+                        + " are not all among the members " + members.keySet());
             }
         }
         if (!outgoing.isEmpty() && !target.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "The change to " + target + " cannot start before the change from " + outgoing + " is complete");
+            throw new IllegalArgumentException("The membership change to the voters " + target
+                    + " cannot start before the change from the voters " + outgoing + " is complete");
         }
         voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
         outgoing = Collections.unmodifiableSortedSet(new TreeSet<>(outgoing));
@@ -277,7 +278,7 @@ public record Configuration(
                 output.writeLong(member.storage().map(StorageId::value).orElse(UNKNOWN_STORAGE));
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("Writing to a byte array failed", e);
+            throw new UncheckedIOException("Cannot serialize the group configuration", e);
         }
         return bytes.toByteArray();
     }
@@ -297,11 +298,12 @@ public record Configuration(
             int version = layout == LAYOUT ? ProtocolVersion.FIRST : input.readUnsignedByte();
             Configuration read = readMembers(input).speaking(version);
             if (input.read() >= 0) {
-                throw new IllegalArgumentException("Trailing bytes after the configuration " + read);
+                throw new IllegalArgumentException(
+                        "Cannot deserialize a group configuration: unexpected bytes follow " + read);
             }
             return read;
         } catch (IOException e) {
-            throw new IllegalArgumentException("Too few bytes for a configuration", e);
+            throw new IllegalArgumentException("Cannot deserialize a group configuration: the data is truncated", e);
         }
     }
 
@@ -316,7 +318,8 @@ public record Configuration(
             String contact = text(input, input.readUnsignedShort());
             long storage = input.readLong();
             if ((roles & ~ALL_ROLES) != 0) {
-                throw new IllegalArgumentException("Unknown roles " + roles + " of member " + node);
+                throw new IllegalArgumentException("Cannot deserialize a group configuration: member " + node
+                        + " has the unknown role flags " + roles);
             }
             members.put(
                     node,

@@ -76,7 +76,8 @@ public final class EntryMetadata {
      */
     public EntryMetadata with(int tag, byte[] content) {
         if (tag < 1 || tag > MAX_TAG) {
-            throw new IllegalArgumentException("A metadata tag must be 1 to " + MAX_TAG + ", not " + tag);
+            throw new IllegalArgumentException(
+                    "The tag of a log entry's metadata must be 1 to " + MAX_TAG + ", not " + tag);
         }
         SortedMap<Integer, byte[]> more = new TreeMap<>(contents);
         more.put(tag, content.clone());
@@ -119,15 +120,15 @@ public final class EntryMetadata {
                 int tag = Byte.toUnsignedInt(buffer.get());
                 int contentBytes = buffer.getInt();
                 if (tag == 0 || contentBytes < 0 || contentBytes > buffer.remaining()) {
-                    throw new IllegalArgumentException("The metadata with tag " + tag + " declares " + contentBytes
-                            + " bytes, but only has " + buffer.remaining());
+                    throw new IllegalArgumentException("The log entry metadata with tag " + tag + " declares "
+                            + contentBytes + " bytes, but only has " + buffer.remaining());
                 }
                 int begin = buffer.arrayOffset() + buffer.position();
                 contents.put(tag, Arrays.copyOfRange(array, begin, begin + contentBytes));
                 buffer.position(buffer.position() + contentBytes);
             }
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("The entry metadata is truncated", e);
+            throw new IllegalArgumentException("The metadata of a log entry is truncated", e);
         }
         return new EntryMetadata(contents);
     }

@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.InternalApi;
 public record GroupIdentity(long value) {
     public GroupIdentity {
         if (value == 0) {
-            throw new IllegalArgumentException("A group identity must not be 0");
+            throw new IllegalArgumentException("Invalid identity of a Raft group: it must not be 0");
         }
     }
 

@@ -55,7 +55,7 @@ public record Lineage(List<History> histories) {
     public static int requireId(long id) {
         if (id < NO_ID || id > MAX_ID) {
             throw new IllegalArgumentException(
-                    "Invalid history id " + id + ": it must not be negative or have more than 9 digits");
+                    "Invalid log history id " + id + ": it must not be negative or have more than 9 digits");
         }
         return (int) id;
     }

@@ -75,12 +75,13 @@ public sealed interface LogMutation {
         public EntriesAppended {
             batches = List.copyOf(batches);
             if (batches.isEmpty()) {
-                throw new IllegalArgumentException("Nothing to append after " + prev);
+                throw new IllegalArgumentException("Invalid log append after " + prev + ": it has no entries");
             }
             LogPosition last = prev;
             for (EntryBatch batch : batches) {
                 if (batch.firstIndex() != last.index() + 1 || batch.term() < last.term()) {
-                    throw new IllegalArgumentException("Entries " + batch + " cannot follow " + last);
+                    throw new IllegalArgumentException("Invalid log append: entries " + batch + " cannot follow " + last
+                            + ", because the index is not the next one or the term is lower");
                 }
                 last = batch.last();
             }

@@ -131,7 +131,7 @@ public final class Payloads {
 
     private int checked(int n) {
         if (n < 1 || n > count) {
-            throw new IllegalArgumentException("Cannot take " + n + " of " + count + " entries");
+            throw new IllegalArgumentException("Cannot take " + n + " log entries from a batch of " + count);
         }
         return n;
     }
@@ -235,7 +235,7 @@ public final class Payloads {
         /** Returns the entries, of which there must be at least one. */
         public Payloads build() {
             if (count == 0) {
-                throw new IllegalStateException("No entry was added");
+                throw new IllegalStateException("Cannot build a batch of log entries: no entry was added");
             }
             return new Payloads(count, bytes, 0, lengthBytes);
         }

@@ -11,7 +11,7 @@ import java.util.Locale;
 public record StorageId(long value) {
     public StorageId {
         if (value == 0) {
-            throw new IllegalArgumentException("A storage id must not be 0");
+            throw new IllegalArgumentException("Invalid id of a node's storage: it must not be 0");
         }
     }
 

@@ -36,7 +36,8 @@ final class FileNames {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(chars(persistenceId)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM must support SHA-256.", e);
+            throw new IllegalStateException(
+                    "Cannot compute the name of a snapshot file: this JVM does not support SHA-256.", e);
         }
     }
 

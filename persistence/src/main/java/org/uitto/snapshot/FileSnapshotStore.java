@@ -166,7 +166,7 @@ public final class FileSnapshotStore extends SnapshotStore {
                     .get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .close();
         } catch (ExecutionException e) {
-            LOG.debug("The snapshot store was not open.", e);
+            LOG.debug("The snapshot store was not closed, because it had failed to open.", e);
         } catch (TimeoutException | IOException e) {
             LOG.warn(
                     "The snapshot store in {} could not be closed; the process holds its lock until it exits.",

@@ -39,7 +39,7 @@ public record BackupLabel(long id, String cluster, Instant begun, Optional<Befor
             output.writeLong(before.map(Before::id).orElse(0L));
             output.writeUTF(before.map(Before::fileName).orElse(""));
         } catch (IOException e) {
-            throw new UncheckedIOException("Writing to a byte array failed", e);
+            throw new UncheckedIOException("Cannot serialize the label of the backup", e);
         }
         return bytes.toByteArray();
     }

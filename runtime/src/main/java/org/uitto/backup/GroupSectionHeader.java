@@ -38,7 +38,7 @@ record GroupSectionHeader(GroupId group, NodeId source, LogPosition after, Confi
             output.writeLong(after.index());
             output.write(configuration.toBytes());
         } catch (IOException e) {
-            throw new UncheckedIOException("Writing to a byte array failed", e);
+            throw new UncheckedIOException("Cannot serialize the header of a group in the backup", e);
         }
         return bytes.toByteArray();
     }

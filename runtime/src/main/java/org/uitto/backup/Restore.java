@@ -153,9 +153,10 @@ public final class Restore {
     /** Checks for existing data before anything is written, because it may belong to a running node. */
     private void requireNoData(ActorSystem<?> system, GroupId group) throws UnusableBackupException {
         if (DataAtRest.isThere(system, group, self, DISK_TIMEOUT)) {
-            throw new UnusableBackupException(
-                    "Node " + self + " has or had data of " + group + " in " + node.getString("uitto.log.journal")
-                            + ", and a backup can only be restored to a new node. Check that this is the configuration of the new cluster, and configure another database there.");
+            throw new UnusableBackupException("Cannot restore to node " + self + ": journal "
+                    + node.getString("uitto.log.journal") + " has or had data of " + group
+                    + ". A backup can only be restored to a new node: use the configuration of the new cluster,"
+                    + " with an empty database.");
         }
     }
 

@@ -96,7 +96,8 @@ final class RestoreWriter {
 
     void chunk(byte[] bytes) {
         flush();
-        Objects.requireNonNull(state, "a chunk without a snapshot").add(bytes);
+        Objects.requireNonNull(state, "The backup has a snapshot chunk before the start of a snapshot")
+                .add(bytes);
     }
 
     /** Flushes the group's data from the current file. */

@@ -90,7 +90,7 @@ public final class Balancing {
                 .thenCompose(Function.identity());
         CompletionStageConverter.direct(system.getWhenTerminated())
                 .thenRun(() -> outcome.completeExceptionally(
-                        new IllegalStateException("The actor system terminated before the move completed")));
+                        new IllegalStateException("The actor system terminated before the replicas were moved")));
         return outcome;
     }
 }

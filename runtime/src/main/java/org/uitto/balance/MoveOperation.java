@@ -73,7 +73,7 @@ final class MoveOperation {
                     ? completed(
                             Result.LED_ELSEWHERE,
                             outcome.map(TransferOutcome::reason)
-                                    .orElse("The leader did not report the outcome of the transfer."))
+                                    .orElse("The leader did not report the outcome of the leadership transfer."))
                     : after(RETRY_INTERVAL).thenCompose(now -> transferWithRetry(leader, deadline));
         });
     }

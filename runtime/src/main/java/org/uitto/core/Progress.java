@@ -59,8 +59,8 @@ public record Progress(
     public Progress {
         inFlight = List.copyOf(inFlight);
         if (matchIndex < 0 || nextIndex <= matchIndex) {
-            throw new IllegalStateException(
-                    "nextIndex " + nextIndex + " must be greater than matchIndex " + matchIndex);
+            throw new IllegalStateException("Invalid follower progress: nextIndex " + nextIndex
+                    + " must be greater than matchIndex " + matchIndex);
         }
     }
 

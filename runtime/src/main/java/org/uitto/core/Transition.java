@@ -9,7 +9,7 @@ import org.uitto.log.LogMutation;
 import org.uitto.log.NodeId;
 
 /**
- * The result of one decision: the next state, the writes, the messages to send and the resulting events.
+ * The result of applying a Raft rule to one input: the next state, the writes, the messages to send and the events.
  *
  * @param next the next state; of another type when the role changes
  * @param writes the log mutations, in order; applied to the in-memory log immediately and to the disk asynchronously

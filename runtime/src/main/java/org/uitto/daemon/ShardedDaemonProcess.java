@@ -125,7 +125,12 @@ public final class ShardedDaemonProcess implements Extension {
         }
         Optional<String> missingRole = process.settings().role().filter(role -> !hasRole(role));
         if (missingRole.isPresent()) {
-            system.log().info("Process {} does not run here: {} lacks {}", name, ROLES, missingRole.get());
+            system.log()
+                    .info(
+                            "Sharded daemon process {} does not run on this node: {} lacks the role {}",
+                            name,
+                            ROLES,
+                            missingRole.get());
             return;
         }
         ActorRef<DaemonSupervisor.Input> supervisor = system.systemActorOf(

@@ -104,7 +104,7 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
             for (int i = 0; i < ids; i++) {
                 String id = input.readString();
                 if (id == null) {
-                    throw new KryoException("An entity has no id.");
+                    throw new KryoException("Cannot deserialize the stored entities: an entity has no id.");
                 }
                 entities = entities.with(slice, id, entities.find(slice, id), readRecord(id, kryo, input, schemas));
             }
@@ -122,7 +122,8 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
                 String other = input.readString();
                 long number = input.readVarLong(true);
                 if (id == null) {
-                    throw new KryoException("An imported entity has no id.");
+                    throw new KryoException(
+                            "Cannot deserialize the progress of an entity import: an entity has no id.");
                 }
                 source = other == null ? source : other;
                 all = all.withImport(slice, id, new ImportOffset(source, number >>> 1, number % 2 != 0));

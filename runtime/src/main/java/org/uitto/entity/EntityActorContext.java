@@ -181,7 +181,7 @@ final class EntityActorContext<Command> implements InvocationHandler {
             } catch (Throwable e) {
                 system.log()
                         .error(
-                                "Cannot send a result to entity {} of {}",
+                                "Cannot deliver the result of pipeToSelf or ask to entity {} of type {}",
                                 entityId,
                                 key.name(),
                                 ApplicationExceptionPolicy.contain(e));

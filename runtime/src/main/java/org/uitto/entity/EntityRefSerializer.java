@@ -26,7 +26,7 @@ final class EntityRefSerializer extends ImmutableSerializer<EntityRef<?>> {
         String name = input.readString();
         String entityId = input.readString();
         if (name == null || entityId == null) {
-            throw new KryoException("An entity reference has no type or no id.");
+            throw new KryoException("Cannot deserialize an EntityRef: its type name or entity id is null.");
         }
         return new EntityRef<>(system, new EntityTypeKey<>(name), entityId);
     }

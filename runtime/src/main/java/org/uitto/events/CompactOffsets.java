@@ -125,7 +125,7 @@ public final class CompactOffsets {
             Input input = new Input(bytes);
             byte format = input.readByte();
             if (format != WITH_HISTORIES && format != WITHOUT_HISTORIES) {
-                throw new KryoException("Unknown format " + format);
+                throw new KryoException("Unknown format of a stored offset: " + format);
             }
             SortedMap<Integer, List<EventOffset>> sources = new TreeMap<>();
             while (input.position() < bytes.length) {

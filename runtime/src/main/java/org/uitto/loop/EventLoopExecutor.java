@@ -82,7 +82,8 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
         @Override
         public void execute(Runnable task) {
             if (shutdown.get()) {
-                throw new RejectedExecutionException("The dispatcher of this event loop is shut down.");
+                throw new RejectedExecutionException(
+                        "The task was rejected: the dispatcher of this event loop is shut down.");
             }
             queue.accept(task);
         }

@@ -115,7 +115,8 @@ final class TcpSelectorFinder extends AbstractExtensionId<Extension> implements 
 
         @Override
         public SelectionKey keyFor(Selector selector) {
-            throw new IllegalArgumentException("This channel is never registered.");
+            throw new IllegalArgumentException(
+                    "This placeholder channel only serves to find Pekko's TCP selector, and cannot be registered.");
         }
 
         @Override

@@ -23,7 +23,12 @@ final class FailedEntityMeters {
 
     /** Registers the count, which is removed with the other meters of the node. */
     void register() {
-        node.gauge("uitto.node.failed.entities", null, "Entities that this node's code cannot run", () -> count);
+        node.gauge(
+                "uitto.node.failed.entities",
+                null,
+                "Number of entities that are unavailable on this node, because loading their state or"
+                        + " applying one of their events failed",
+                () -> count);
     }
 
     void changed(String group, FailedEntities failed) {
@@ -57,7 +62,11 @@ final class FailedEntityMeters {
                 .with("entity", labels.entity())
                 .with("event", labels.event());
         meters.gauge(
-                "uitto.entity.failed", null, "1 while the entity cannot apply the event, or cannot be loaded", () -> 1);
+                "uitto.entity.failed",
+                null,
+                "1 for an entity that is unavailable on this node, because loading its state or applying"
+                        + " the event in the label failed",
+                () -> 1);
         return meters;
     }
 }

@@ -57,8 +57,8 @@ public final class PatientAsk {
                             if (LargeMessages.get(system).isComing(replyRef)) {
                                 scheduleTimeout(reply, replyRef);
                             } else {
-                                reply.completeExceptionally(
-                                        new TimeoutException("No reply within " + timeout.toMillis() + " ms"));
+                                reply.completeExceptionally(new TimeoutException(
+                                        "The ask timed out: no reply within " + timeout.toMillis() + " ms"));
                             }
                         },
                         system.executionContext());

@@ -15,7 +15,8 @@ public interface StateAndMessageFunction<S, M, R> extends BiFunction<S, M, R>, F
     @Override
     @SuppressWarnings("FunctionalInterfaceMethodChanged") // Function is a supertype for overload resolution only.
     default R apply(M message) {
-        throw new UnsupportedOperationException("This handler needs a state. Call apply(state, message).");
+        throw new UnsupportedOperationException(
+                "A handler that needs the state was called with only a message. Call apply(state, message).");
     }
 
     @Override

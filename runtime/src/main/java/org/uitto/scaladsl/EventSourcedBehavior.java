@@ -98,7 +98,8 @@ public class EventSourcedBehavior<Command, Event, State>
             return behavior.lastSequenceNumber();
         }
         throw new IllegalStateException(
-                "There is no sequence number here. Call lastSequenceNumber in a handler or a side effect of an entity, with the context of its Behaviors.setup.");
+                "lastSequenceNumber was called outside of a running entity. Call it in a handler or a side"
+                        + " effect of an entity, with the context of its Behaviors.setup.");
     }
 
     /** Sets the function that returns the tags of an event; see {@link #tagsFor}. */

@@ -4,7 +4,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation, as observed by its client.
+ * One client operation in a history that is checked for linearizability: its request, its result and their times.
  *
  * @param <I> the input type
  * @param <R> the result type

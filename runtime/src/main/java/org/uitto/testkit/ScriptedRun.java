@@ -198,12 +198,12 @@ public abstract class ScriptedRun<Command> {
         @SuppressWarnings("unchecked") // The command was created with a reference of this type.
         public R reply() {
             if (!world.runUntil(result::isDone, TIMEOUT)) {
-                throw new AssertionError("No reply came within " + TIMEOUT.toSeconds() + " s");
+                throw new AssertionError("The command got no reply within " + TIMEOUT.toSeconds() + " s");
             }
             try {
                 return (R) result.join();
             } catch (CompletionException e) {
-                throw new AssertionError("No reply came: " + e.getCause(), e);
+                throw new AssertionError("The command failed without a reply: " + e.getCause(), e);
             }
         }
     }

@@ -259,7 +259,7 @@ public final class SimulatedDisk {
         syncing = new ArrayList<>();
         queued = new ArrayList<>();
         keepPrefix(pending);
-        SimulatedFault crashed = new SimulatedFault("Node " + node + " crashed before this was durable");
+        SimulatedFault crashed = new SimulatedFault("Node " + node + " crashed before this write was durable");
         pending.forEach(request -> request.fail(crashed));
     }
 

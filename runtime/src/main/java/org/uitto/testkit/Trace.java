@@ -43,7 +43,7 @@ public final class Trace {
     /** Keeps the last {@code count} texts from now on, for failure messages. The default is 0. */
     public void keepLast(int count) {
         if (count < 0) {
-            throw new IllegalArgumentException("Cannot keep " + count + " texts");
+            throw new IllegalArgumentException("The number of trace lines to keep must not be negative: " + count);
         }
         keptCount = count;
         while (last.size() > count) {

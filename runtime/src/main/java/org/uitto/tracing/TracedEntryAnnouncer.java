@@ -193,7 +193,11 @@ final class TracedEntryAnnouncer extends AbstractBehavior<Object> {
         try {
             writes.trace(onDisk);
         } catch (Throwable e) { // Thrown by a user's OpenTelemetry sampler or processor.
-            getContext().getLog().debug("Cannot trace disk writes", ApplicationExceptionPolicy.contain(e));
+            getContext()
+                    .getLog()
+                    .debug(
+                            "Cannot record the OpenTelemetry spans of disk writes",
+                            ApplicationExceptionPolicy.contain(e));
         }
         onDisk.clear();
         return this;

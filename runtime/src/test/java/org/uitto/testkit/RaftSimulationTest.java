@@ -134,13 +134,15 @@ class RaftSimulationTest {
         TestKitFailure failure = assertThrows(TestKitFailure.class, () -> RaftSimulation.check(2, injectedBug));
 
         assertTrue(failure.what()
-                .startsWith("Violated invariant \"Only an entry of the leader's term is committed by counting\": "));
+                .startsWith(
+                        "Invariant violated: A leader committed an entry of an earlier term by counting replicas: "));
         List<String> steps =
                 failure.story().steps().stream().map(Story.Step::text).toList();
         assertTrue(steps.size() <= 60, failure::getMessage);
         assertTrue(steps.stream().filter(text -> text.startsWith("leads term ")).count() >= 2, failure::getMessage);
         assertTrue(
-                steps.get(steps.size() - 1).startsWith("Violated invariant \"Only an entry of the leader's term"),
+                steps.get(steps.size() - 1)
+                        .startsWith("Invariant violated: A leader committed an entry of an earlier term"),
                 failure::getMessage);
         TestKitFailure again =
                 assertThrows(TestKitFailure.class, () -> RaftSimulation.replay(failure.token(), injectedBug));

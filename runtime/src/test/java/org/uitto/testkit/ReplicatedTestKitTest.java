@@ -88,7 +88,8 @@ class ReplicatedTestKitTest {
     void findsAnEventHandlerThatChangesTheState() {
         TestKitFailure failure = failureOf(Tallies.AddsInPlace::new);
 
-        assertReports(failure, "The event handler of AddsInPlace changes the state, on Noted[number=");
+        assertReports(
+                failure, "The event handler of AddsInPlace changes the state in place while handling Noted[number=");
         assertReports(failure, "it was Notes[numbers=[]] when");
     }
 
@@ -118,14 +119,14 @@ class ReplicatedTestKitTest {
     void findsACommandHandlerThatChangesTheState() {
         assertReports(
                 failureOf(Tallies.AddsWhileItHandles::new),
-                "The command handler of AddsWhileItHandles changes the state, on Note[number=");
+                "The command handler of AddsWhileItHandles changes the state in place while handling Note[number=");
     }
 
     @Test
     void findsAStateThatIsChangedAfterItWasHandedOut() {
         assertReports(
                 failureOf(Tallies.KeepsTheStateToChangeIt::new),
-                "A state of KeepsTheStateToChangeIt was changed after it had been handed out");
+                "A state of KeepsTheStateToChangeIt was changed after it had been passed to or returned by a handler");
     }
 
     @Test

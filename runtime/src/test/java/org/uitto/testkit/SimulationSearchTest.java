@@ -43,7 +43,7 @@ class SimulationSearchTest {
                 SimulationSearch.run(new Plan(1, 100, LONG, 1), KnownRaftBug.VOTE_NOT_PERSISTED, LONG, soFar -> {});
 
         String text = String.valueOf(result.violation().orElseThrow().failure().getMessage());
-        assertTrue(text.startsWith("Violated invariant \"A term is durable before it is sent\": [n"), text);
+        assertTrue(text.startsWith("Invariant violated: A node sent a message before its term was on disk: [n"), text);
         assertTrue(text.contains("shrunk to 0 clients, 0 commands, 0 faults."), text);
         assertTrue(text.contains(" asks for votes in term 1\n"), text);
     }

@@ -163,7 +163,7 @@ class JournalCommandTest {
 
         CommandRun repaired = CommandRun.of("journal", "repair", journal.toString(), "--yes");
         assertEquals(0, repaired.exitCode(), repaired.err());
-        assertTrue(repaired.out().contains("every persistence id is refused"), repaired.out());
+        assertTrue(repaired.out().contains("refuses to replay or write any persistence id"), repaired.out());
         Path old = Path.of(repaired.lastLine().replaceFirst("Done. The old files are in (.*)\\.", "$1"));
         assertArrayEquals(before, Files.readAllBytes(old.resolve("0000000000000001.segment")));
         assertEquals(1, CommandRun.of("journal", "verify", journal.toString()).exitCode());

@@ -71,7 +71,9 @@ final class Cleaner {
      */
     void scrub(CompletableFuture<Void> done) {
         if (scrub != null) {
-            done.completeExceptionally(new IllegalStateException("Another scrub of the journal is in progress"));
+            done.completeExceptionally(new IllegalStateException(
+                    "Cannot remove deleted events from the journal's files now: an earlier request to do so is"
+                            + " still in progress"));
             return;
         }
         try {
@@ -160,12 +162,13 @@ final class Cleaner {
             paused = true;
             failScrub(e);
         } catch (IOException | OutOfMemoryError e) {
-            warnings.accept("Segment " + current.segment.number + " cannot be compacted now: " + e);
+            warnings.accept("Journal segment " + current.segment.number + " cannot be compacted now: " + e);
             current.segment.compactionFailedAt = writer.active().number;
             compaction = null;
         } catch (JournalDamagedException e) {
-            warnings.accept("Segment " + current.segment.number + " is kept although most of it is deleted, because its"
-                    + " remaining records cannot be read: " + e.getMessage());
+            warnings.accept("Journal segment " + current.segment.number
+                    + " is kept although most of it is deleted, because its remaining records cannot be read: "
+                    + e.getMessage());
             current.segment.isCorrupt = true;
             compaction = null;
         }

@@ -69,7 +69,8 @@ final class RecordScanner {
     /** The type of the current record. */
     RecordType type() {
         if (type == null) {
-            throw new IllegalStateException("No record was read yet");
+            throw new IllegalStateException(
+                    "The type of the current journal record was requested before any record was read");
         }
         return type;
     }

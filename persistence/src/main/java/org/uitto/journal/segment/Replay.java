@@ -170,7 +170,8 @@ public final class Replay implements Closeable {
 
         StoredEvents take() throws IOException {
             if (reader == null) {
-                throw new IllegalStateException("Not open: " + slice.segment.number);
+                throw new IllegalStateException("Cannot replay events from journal segment " + slice.segment.number
+                        + ": it has not been opened");
             }
             int taken = row++;
             location = new RecordLocation(segmentNumber(), table.offset(taken), table.length(taken));

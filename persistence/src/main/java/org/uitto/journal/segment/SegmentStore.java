@@ -365,7 +365,8 @@ public final class SegmentStore implements Closeable {
     /** Writes the staged operations and unlocks the directory. */
     @Override
     public void close() throws IOException {
-        cleaner.failScrub(new IllegalStateException("The journal was closed"));
+        cleaner.failScrub(new IllegalStateException(
+                "The journal was closed before the deleted events were removed from its files"));
         try (directory;
                 allocator) {
             background.await();

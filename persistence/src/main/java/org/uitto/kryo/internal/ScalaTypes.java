@@ -177,6 +177,7 @@ final class ScalaTypes {
     }
 
     private static Ordering orderingOf(Parts parts) {
-        return (Ordering) Objects.requireNonNull(parts.comparator(), "A sorted collection has no ordering");
+        return (Ordering) Objects.requireNonNull(
+                parts.comparator(), "Cannot deserialize a sorted Scala collection: its ordering is missing");
     }
 }

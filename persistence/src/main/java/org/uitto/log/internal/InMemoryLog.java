@@ -94,8 +94,8 @@ public final class InMemoryLog implements LogView {
     /** Truncates the log after the mutation's {@code prev}, and appends its entries. */
     public void apply(EntriesAppended mutation) {
         if (!contains(mutation.prev())) {
-            throw new IllegalStateException(
-                    "Entries after " + mutation.prev() + " do not fit a log that ends with " + last);
+            throw new IllegalStateException("Cannot append entries after " + mutation.prev()
+                    + ": the log does not contain that entry, and ends with " + last);
         }
         if (mutation.prev().index() < last.index()) {
             truncateAfter(mutation.prev().index());

@@ -127,13 +127,14 @@ public final class DataAtRest implements AutoCloseable {
         try {
             Object notice = Platform.of(system).poll(notices, timeout);
             if (notice == null) {
-                throw new IllegalStateException(
-                        "The disk operation for " + group + " timed out after " + timeout.toSeconds() + " s");
+                throw new IllegalStateException("Reading or writing the stored Raft data of group " + group
+                        + " timed out after " + timeout.toSeconds() + " s");
             }
             return notice;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while " + group + " was written", e);
+            throw new IllegalStateException(
+                    "Interrupted while reading or writing the stored Raft data of group " + group, e);
         }
     }
 
@@ -141,7 +142,8 @@ public final class DataAtRest implements AutoCloseable {
         if (notice instanceof LogFailed failed) {
             return new IllegalStateException(failed.reason(), failed.cause());
         }
-        return new IllegalStateException("Unexpected notice: " + notice);
+        return new IllegalStateException(
+                "Unexpected message from the log store during offline access to a replica's data: " + notice);
     }
 
     /** Returns the data as it was when it was opened. */

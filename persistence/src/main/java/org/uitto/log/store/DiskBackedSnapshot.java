@@ -46,7 +46,7 @@ record DiskBackedSnapshot(SnapshotInfo info, ActorRef storage) implements Snapsh
             throw new IOException("The snapshot store did not reply to the read at byte " + offset + " of " + info, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("Interrupted at byte " + offset + " of " + info, e);
+            throw new IOException("Interrupted while reading byte " + offset + " of " + info, e);
         }
         if (bytes.isEmpty()) {
             throw new IOException("The snapshot store no longer has byte " + offset + " of " + info);

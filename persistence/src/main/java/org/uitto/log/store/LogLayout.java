@@ -107,7 +107,7 @@ public final class LogLayout {
     public static String text(Input input) {
         String text = input.readString();
         if (text == null) {
-            throw new KryoException("Expected a string, but found null");
+            throw new KryoException("Cannot deserialize a log record or message: a required string is null");
         }
         return text;
     }

@@ -342,7 +342,9 @@ public final class LogStore extends AbstractPersistentActor {
     }
 
     private void rewrite(Rewrite request) {
-        failRewrite(new IllegalStateException("Another rewrite of the log has started"));
+        failRewrite(new IllegalStateException(
+                "The rewrite of the Raft log that removes compacted entries from the journal was canceled,"
+                        + " because a newer one has started"));
         rewrite = request;
         rewriteDeletesTo = Long.MAX_VALUE;
         if (!pending.isEmpty()) {
@@ -433,7 +435,8 @@ public final class LogStore extends AbstractPersistentActor {
     }
 
     private void reportFailure(String what, Throwable cause) {
-        String reason = "The log " + persistenceId + " in journal " + journalPluginId() + " " + what + ": "
+        String reason = "Storage failure: the Raft log " + persistenceId + " in journal " + journalPluginId() + " "
+                + what + ": "
                 + (cause instanceof FileSystemException
                         ? cause
                         : cause.getMessage()); // Its message is only the file name.

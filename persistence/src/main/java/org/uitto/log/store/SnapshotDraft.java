@@ -86,12 +86,12 @@ public final class SnapshotDraft {
                 wait();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("Interrupted while waiting for the disk", e);
+                throw new IllegalStateException("Interrupted while waiting for a snapshot to be written to disk", e);
             }
         }
         if (isAbandoned) {
             buffered = ByteString.emptyByteString();
-            throw new CancellationException("The snapshot is no longer needed");
+            throw new CancellationException("Writing the snapshot was canceled, because it is no longer needed");
         }
     }
 
@@ -99,7 +99,7 @@ public final class SnapshotDraft {
     public synchronized void finish(byte[] finalHeader) {
         if (finalHeader.length != header.length) {
             throw new IllegalArgumentException(
-                    "The header must have " + header.length + " bytes, not " + finalHeader.length);
+                    "The snapshot header must have " + header.length + " bytes, not " + finalHeader.length);
         }
         header = finalHeader.clone();
         isFinished = true;

@@ -248,7 +248,10 @@ final class SnapshotWriter {
             lastChunkAtNanos = setup.clock().getAsLong();
             proceed();
         } else if (chunk.from().equals(current.source)) {
-            log().info("Node {} no longer has {}; it will offer another.", chunk.from(), current);
+            log().info(
+                            "Node {} no longer has {}; its download is canceled until a newer snapshot is offered.",
+                            chunk.from(),
+                            current);
             clearTask();
         }
     }

@@ -105,7 +105,9 @@ class InMemoryLogTest {
         IllegalStateException gap = assertThrows(
                 IllegalStateException.class,
                 () -> log.apply(new EntriesAppended(new LogPosition(2, 4), List.of(batch(2, 5, 1)))));
-        assertEquals("Entries after 2/4 do not fit a log that ends with 2/3", gap.getMessage());
+        assertEquals(
+                "Cannot append entries after 2/4: the log does not contain that entry, and ends with 2/3",
+                gap.getMessage());
         assertThrows(
                 IllegalStateException.class,
                 () -> log.apply(new EntriesAppended(new LogPosition(1, 2), List.of(batch(2, 3, 1)))));

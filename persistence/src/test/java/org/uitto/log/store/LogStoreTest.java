@@ -269,7 +269,9 @@ class LogStoreTest {
         write(store, 3, appended(new LogPosition(1, 2), 1));
 
         LogFailed failed = owner.expectMessageClass(LogFailed.class, TIMEOUT);
-        assertTrue(failed.reason().startsWith("The log uitto/g/a in journal scripted "), failed.reason());
+        assertTrue(
+                failed.reason().startsWith("Storage failure: the Raft log uitto/g/a in journal scripted "),
+                failed.reason());
         String cause = treatment == Treatment.FAIL ? "the disk is gone" : "not this one";
         assertTrue(failed.reason().contains(cause), failed.reason());
         script.treatWritesWith(Treatment.STORE);
@@ -326,7 +328,7 @@ class LogStoreTest {
                         new LogMutations(List.of(appended(LogPosition.ZERO, 1, 1))),
                         new LogMutations(List.of(appended(new LogPosition(2, 2), 2)))));
 
-        assertFailsToRecover("Entries after 2/2 do not fit a log that ends with 1/2");
+        assertFailsToRecover("Cannot append entries after 2/2: the log does not contain that entry, and ends with 1/2");
     }
 
     @Test

@@ -60,14 +60,15 @@ public final class BackupLayout {
                 int count = buffer.getInt();
                 int lengthBytes = buffer.getInt();
                 if (lengthBytes < 0 || lengthBytes > buffer.remaining()) {
-                    throw new IllegalArgumentException("Invalid length of entries: " + lengthBytes + " bytes");
+                    throw new IllegalArgumentException(
+                            "Invalid length of the log entries in a backup record: " + lengthBytes + " bytes");
                 }
                 byte[] body = new byte[lengthBytes];
                 buffer.get(body);
                 batches.add(new EntryBatch(first, Payloads.of(count, body)));
             }
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("Too few bytes for entries", e);
+            throw new IllegalArgumentException("The log entries in a backup record are truncated", e);
         }
         return batches;
     }
@@ -90,7 +91,7 @@ public final class BackupLayout {
             output.writeInt((int) info.checksum());
             output.write(info.configuration().toBytes());
         } catch (IOException e) {
-            throw new UncheckedIOException("Writing to a byte array failed", e);
+            throw new UncheckedIOException("Cannot serialize a snapshot descriptor for the backup", e);
         }
         return bytes.toByteArray();
     }
@@ -108,7 +109,7 @@ public final class BackupLayout {
             long checksum = Integer.toUnsignedLong(input.readInt());
             return new SnapshotInfo(position, Configuration.ofBytes(input.readAllBytes()), lengthBytes, checksum);
         } catch (IOException e) {
-            throw new IllegalArgumentException("Too few bytes for a snapshot descriptor", e);
+            throw new IllegalArgumentException("The snapshot descriptor in a backup record is truncated", e);
         }
     }
 }

@@ -54,7 +54,7 @@ public final class EntityImport {
      * @param readJournal the id of the read journal plugin, such as {@code jdbc-read-journal} or {@code uitto.journal.query}
      */
     public static EntityImport of(ActorSystem<?> system, EntityTypeKey<?> typeKey, String readJournal) {
-        Consumer<ImportOutcome> log = outcome -> LOG.info("Import of {}: {}", typeKey.name(), outcome);
+        Consumer<ImportOutcome> log = outcome -> LOG.info("Import of entity type {}: {}", typeKey.name(), outcome);
         return new EntityImport(system, typeKey, readJournal, new ImportPlan(typeKey.name() + "|", log));
     }
 

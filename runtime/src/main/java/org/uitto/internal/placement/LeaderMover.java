@@ -110,7 +110,9 @@ public final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
     }
 
     private Behavior<Input> onTransferCompleted(TransferCompleted completed) {
-        getContext().getLog().debug("Leadership transfer finished with outcome {}", completed.outcome());
+        getContext()
+                .getLog()
+                .debug("The leadership transfer to the preferred leader finished with outcome {}", completed.outcome());
         return this;
     }
 }

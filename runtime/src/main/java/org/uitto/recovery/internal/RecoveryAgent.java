@@ -73,7 +73,11 @@ public final class RecoveryAgent {
                 .exceptionally(noReply -> 0L)
                 .thenAccept(commitIndex -> execute(system, setup, order, commitIndex))
                 .exceptionally(failure -> {
-                    system.log().error("Recovery request {} failed", order, failure);
+                    system.log()
+                            .error(
+                                    "The request {} for a forced recovery after the loss of a majority failed",
+                                    order,
+                                    failure);
                     return null;
                 });
     }
@@ -106,7 +110,7 @@ public final class RecoveryAgent {
                     }
                     system.log()
                             .warn(
-                                    "Recovery request {} from an operator: {}",
+                                    "An operator's request {} for a forced recovery after the loss of a majority finished: {}",
                                     order,
                                     cause == null ? "done" : cause.toString());
                 });

@@ -20,7 +20,7 @@ import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
-import org.uitto.replicated.internal.protocol.ReplicatedRegistrar;
+import org.uitto.replicated.internal.protocol.ReplicatedKryoRegistrar;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 
@@ -75,6 +75,6 @@ public final class DefaultEngine extends Engine {
 
     @Override
     protected KryoRegistrar registrar() {
-        return new ReplicatedRegistrar();
+        return new ReplicatedKryoRegistrar();
     }
 }

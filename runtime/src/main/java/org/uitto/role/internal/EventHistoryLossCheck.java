@@ -188,7 +188,8 @@ public final class EventHistoryLossCheck implements RoleObserver {
             if (now - logAtNanos >= 0 && !isComplete()) {
                 logAtNanos = now + LOG_INTERVAL_NANOS;
                 LOG.info(
-                        "The membership change of group {} waits for the event history on node {}: verified before index {} of {}",
+                        "The membership change of group {} waits for the event history on node {}: the retained"
+                                + " events are verified to be there before log index {} of {}",
                         group,
                         node,
                         nextIndex,

@@ -114,11 +114,13 @@ final class RaftLogWriter implements LogMutation.Handler {
 
     @Override
     public void onStarted(Started started) {
-        throw new IllegalStateException("A start must be recorded before the node has a role: " + started);
+        throw new IllegalStateException(
+                "Unexpected log record of a node start after the replica has finished log recovery: " + started);
     }
 
     @Override
     public void onLogDiscarded(LogDiscarded discarded) {
-        throw new IllegalStateException("A log can only be discarded before the node has a role");
+        throw new IllegalStateException(
+                "Unexpected request to discard the Raft log after the replica has finished log recovery");
     }
 }

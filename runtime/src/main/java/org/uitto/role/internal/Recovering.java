@@ -127,7 +127,9 @@ final class Recovering extends AbstractBehavior<RaftInput> {
                     ? discardLog(recovered, unreadable.reason())
                     : halt(unreadable.reason(), unreadable.cause());
         }
-        throw new IllegalStateException("Unexpected snapshot notice during recovery: " + changed.notice());
+        throw new IllegalStateException(
+                "Unexpected message from the snapshot store while the replica is loading its log at startup: "
+                        + changed.notice());
     }
 
     private boolean isAlone() {

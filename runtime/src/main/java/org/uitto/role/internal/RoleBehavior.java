@@ -242,7 +242,9 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             node.storageFailed(failed.cause());
             return halted;
         }
-        throw new IllegalStateException("Unexpected log notice after recovery: " + changed.notice());
+        throw new IllegalStateException(
+                "Unexpected message from the log store after the replica has loaded its log at startup: "
+                        + changed.notice());
     }
 
     private Behavior<RaftInput> onSnapshot(SnapshotChanged changed) {
@@ -263,7 +265,9 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             snapshots.complete(notSaved);
             return this;
         }
-        throw new IllegalStateException("Unexpected snapshot notice after recovery: " + changed.notice());
+        throw new IllegalStateException(
+                "Unexpected message from the snapshot store after the replica has loaded its log at startup: "
+                        + changed.notice());
     }
 
     private Behavior<RaftInput> onElectionTimer() {

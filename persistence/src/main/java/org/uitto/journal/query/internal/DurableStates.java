@@ -60,7 +60,7 @@ public final class DurableStates<A> {
         Set<String> tags = tag == null || tag.isEmpty() ? Set.of() : Set.of(tag);
         EncodedEvent.Content content;
         try {
-            content = EncodedEvent.Content.serialize(system, Objects.requireNonNull(value, "It is null."));
+            content = EncodedEvent.Content.serialize(system, Objects.requireNonNull(value, "The state is null."));
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             return CompletableFuture.failedFuture(new IllegalArgumentException(

@@ -141,7 +141,7 @@ public final class JavaTimeSerializers {
     private static ZoneId readZone(Input input) {
         String id = input.readString();
         if (id == null) {
-            throw new KryoException("A time zone has no name.");
+            throw new KryoException("Cannot deserialize a time zone: its id is null.");
         }
         return ZoneId.of(id);
     }

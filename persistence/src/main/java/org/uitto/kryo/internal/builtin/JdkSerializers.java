@@ -58,7 +58,7 @@ public final class JdkSerializers {
     private static String read(Input input) {
         String text = input.readString();
         if (text == null) {
-            throw new KryoException("Expected a string, but found null.");
+            throw new KryoException("Cannot deserialize a JDK value from its string form: the string is null.");
         }
         return text;
     }

@@ -90,7 +90,7 @@ public final class ChunkedInput extends GuardedInput {
         int wanted = (int) Math.min(count, unfetched);
         try {
             if (source.readNBytes(target, offset, wanted) < wanted) {
-                throw new EOFException("The stream ends before the end of the object.");
+                throw new EOFException("Cannot deserialize an object: its input stream ended early.");
             }
         } catch (IOException e) {
             failure = e;

@@ -58,8 +58,7 @@ public final class ChunkedOutput extends Output {
     /** Always throws, because earlier positions may be in a chunk that has been emitted. */
     @Override
     public void setPosition(int position) {
-        throw new KryoException(
-                "An object that may be large is written in chunks: its serializer cannot go back to position "
-                        + position + ".");
+        throw new KryoException("A Kryo serializer called setPosition(" + position
+                + "), which is not supported while a large object is written in chunks.");
     }
 }

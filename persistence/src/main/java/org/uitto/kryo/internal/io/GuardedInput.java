@@ -59,8 +59,8 @@ public sealed class GuardedInput extends Input permits ChunkedInput {
     @Override
     protected int require(int required) {
         if (required > limit - position) {
-            throw new KryoBufferUnderflowException(
-                    required + " more bytes are needed, but " + remaining() + " are left.");
+            throw new KryoBufferUnderflowException("The serialized data is truncated: " + required
+                    + " more bytes are needed, but " + remaining() + " are left.");
         }
         return limit - position;
     }

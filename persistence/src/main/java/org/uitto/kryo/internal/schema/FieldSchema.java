@@ -82,7 +82,7 @@ public record FieldSchema(String name, List<String> formerNames, RecordField.Kin
     private static String text(Input input) {
         String text = input.readString();
         if (text == null) {
-            throw new KryoException("A component has no name.");
+            throw new KryoException("Invalid schema: the name of a component is null.");
         }
         return text;
     }

@@ -98,7 +98,8 @@ final class HeldReplies {
         public void tell(Object message) {
             Outbox outbox = OUTBOX.get();
             if (outbox.isOpen) {
-                outbox.held.add(new HeldMessage(original, Objects.requireNonNull(message, "the message is null")));
+                outbox.held.add(new HeldMessage(
+                        original, Objects.requireNonNull(message, "A command handler sent null as a message")));
             }
             if (!outbox.isOpen || outbox.sendsImmediately) {
                 original.tell(message);

@@ -40,7 +40,8 @@ public final class NestedBehaviorTimers<Command, State> {
     }
 
     private Map<Object, Timer<Command>> timersOf(State state) {
-        return Inside.byKey(Objects.requireNonNull(Inside.timers(behavior, state), "timers is null"));
+        return Inside.byKey(Objects.requireNonNull(
+                Inside.timers(behavior, state), "The timers method of the behavior returned null"));
     }
 
     private static long keyHash(Object key) {

@@ -81,6 +81,7 @@ public final class ChecksumOutput extends Output {
     /** Unsupported: earlier bytes are discarded, so a serializer cannot seek back to them. */
     @Override
     public void setPosition(int position) {
-        throw new KryoException("Cannot seek in an output that only computes a checksum");
+        throw new KryoException(
+                "A Kryo serializer called setPosition, which is not supported while a checksum is computed");
     }
 }

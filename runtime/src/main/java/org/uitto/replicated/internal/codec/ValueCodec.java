@@ -427,7 +427,10 @@ public final class ValueCodec {
             }
             return input.position();
         } catch (KryoException | IndexOutOfBoundsException | NegativeArraySizeException e) {
-            throw new CodecException("Cannot find " + count + " values in the input: " + e.getMessage(), e);
+            throw new CodecException(
+                    "The data is truncated or corrupt, and does not contain the expected " + count
+                            + " serialized values: " + e.getMessage(),
+                    e);
         } finally {
             input.setPosition(start);
         }
@@ -516,7 +519,10 @@ public final class ValueCodec {
                     buffer.reset();
                     append(read(input), buffer);
                 } catch (CodecException e) {
-                    log.debug("Cannot determine the schema of an unreadable value", e);
+                    log.debug(
+                            "Skipping a stored value while collecting the schemas of its classes, because this node"
+                                    + " cannot deserialize it",
+                            e);
                 }
                 found = found.and(takeSchemas());
             } else {

@@ -262,7 +262,9 @@ public final class TypeLayout {
                         ? Arrays.asList(parts)
                         : refill(shallowCopy(value), parts);
             case UNMODIFIABLE -> newUnmodifiable(value, parts);
-            default -> throw new IllegalArgumentException("Cannot build an instance of " + value.getClass());
+            default ->
+                throw new IllegalArgumentException(
+                        "Cannot copy the state: cannot create an instance of " + value.getClass());
         };
     }
 
@@ -291,7 +293,8 @@ public final class TypeLayout {
             }
             return target;
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("Cannot set the fields " + Arrays.toString(fields), e);
+            throw new IllegalStateException(
+                    "Cannot copy the state: cannot set the fields " + Arrays.toString(fields), e);
         }
     }
 
@@ -314,9 +317,12 @@ public final class TypeLayout {
             return setFields(Objects.requireNonNull(instantiator).newInstance(), parts);
         } catch (InvocationTargetException e) {
             throw new IllegalStateException(
-                    canonicalConstructor + " rejects the components of an existing instance", e.getCause());
+                    "Cannot copy the state: " + canonicalConstructor
+                            + " rejects the components of an existing instance",
+                    e.getCause());
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot build an instance with the fields " + Arrays.toString(fields), e);
+            throw new IllegalStateException(
+                    "Cannot copy the state: cannot create an instance with the fields " + Arrays.toString(fields), e);
         }
     }
 

@@ -15,7 +15,7 @@ public sealed interface PostCommitSideEffect<State> {
             implements PostCommitSideEffect<State> {
         /** Returns the reply for {@code state}; Pekko cannot send null. */
         public Object messageFor(State state) {
-            return Objects.requireNonNull(message.apply(state), "the reply is null");
+            return Objects.requireNonNull(message.apply(state), "The reply function of an effect returned null");
         }
     }
 

@@ -29,7 +29,10 @@ public record ErasedEventFilter(Erasures erasures, EntityReader entities) {
             return EventPageCodec.without(
                     page, codec, (index, events, end, schemas) -> isErased(index, events, end, schemas, codec));
         } catch (CodecException e) {
-            throw new IllegalStateException("Cannot read the events from index " + page.firstIndex(), e);
+            throw new IllegalStateException(
+                    "Cannot filter out the events of erased entities: cannot deserialize the events from log index "
+                            + page.firstIndex(),
+                    e);
         }
     }
 

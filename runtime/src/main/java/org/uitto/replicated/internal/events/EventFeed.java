@@ -230,7 +230,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 reader.accept(EventPageCodec.page(
                         result.firstIndex(), result.batches(), applied.schemas(), codec, pageBytes));
             } catch (CodecException e) {
-                throw new IllegalStateException("Cannot read the committed entries " + result.batches(), e);
+                throw new IllegalStateException(
+                        "Cannot deserialize the events in the committed log entries " + result.batches(), e);
             }
         });
         setup.raft().tell(new GetEntries(index, applied.lastIndex(), pageBytes, entries));
@@ -240,7 +241,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         try {
             return EventPageCodec.part(retained, firstIndex, codec, pageBytes);
         } catch (CodecException e) {
-            throw new IllegalStateException("Cannot read the retained events from index " + retained.firstIndex(), e);
+            throw new IllegalStateException(
+                    "Cannot deserialize the retained events from log index " + retained.firstIndex(), e);
         }
     }
 

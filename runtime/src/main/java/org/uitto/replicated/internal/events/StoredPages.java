@@ -129,7 +129,8 @@ final class StoredPages {
 
     private void write(Object request) {
         if (isBusy || store == null) {
-            throw new IllegalStateException("The event history " + setup.persistenceId() + " is not ready for a write");
+            throw new IllegalStateException("Cannot write to event history " + setup.persistenceId()
+                    + ": it is not open, or another write is in progress");
         }
         isBusy = true;
         store.tell(request, ActorRef.noSender());

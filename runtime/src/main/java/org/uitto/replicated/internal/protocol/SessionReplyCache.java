@@ -64,7 +64,7 @@ public final class SessionReplyCache {
     /** Returns the stored reply to {@code number}, which must be in the window; empty if the command had no reply. */
     public byte[] reply(long number) {
         if (!contains(number)) {
-            throw new IllegalArgumentException("No reply to " + number);
+            throw new IllegalArgumentException("The client session has no cached reply to command number " + number);
         }
         return replies[indexOf(number)];
     }

@@ -246,7 +246,8 @@ public final class CommandFlowGraphStage<In, Command, Reply> extends GraphStage<
                 if (tick - outcome.createdAtTick <= TICKS) {
                     break; // The remaining commands are more recent.
                 } else if (outcome.isPending()) {
-                    outcome.failure = new TimeoutException("No reply within " + Durations.format(timeout));
+                    outcome.failure = new TimeoutException(
+                            "A command of the stream got no reply within " + Durations.format(timeout));
                 }
             }
             emitReplies();

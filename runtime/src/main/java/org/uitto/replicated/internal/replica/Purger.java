@@ -173,7 +173,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                                 parts.feed(),
                                 done -> new HistoryPurge.Rewrite(targetIndex, done)),
                         step("compacting the journal", this::scrubJournal, done -> {}),
-                        step("recording the purge", this::storeMark, done -> onPurged())),
+                        step("recording that the erased data is removed", this::storeMark, done -> onPurged())),
                 FIRST_RETRY_DELAY);
     }
 
@@ -184,7 +184,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                         .messageAdapter(SnapshotOutcome.class, outcome -> new Task(() -> snapshot.complete(outcome)))));
         return snapshot.thenApply(outcome -> switch (outcome.result()) {
             case TAKEN, NOTHING_NEW -> outcome.index();
-            default -> throw new IllegalStateException(outcome.trouble().orElse("another one is in progress"));
+            default -> throw new IllegalStateException(outcome.trouble().orElse("another snapshot is in progress"));
         });
     }
 

@@ -33,7 +33,7 @@ final class RunningTimers<Command, State> {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    private static final String KEY_FAILED = "The equals or hashCode method of a timer's key failed";
+    private static final String KEY_FAILED = "The equals or hashCode method of a timer's key threw an exception";
 
     private static final class Running<Command> {
         final Timer<Command> timer;
@@ -114,7 +114,8 @@ final class RunningTimers<Command, State> {
     /** Returns empty if the behavior throws; the running timers then stay unchanged. */
     private Optional<Map<Object, Timer<Command>>> timersOf(State state) {
         try {
-            return Optional.of(Inside.byKey(Objects.requireNonNull(behavior.apply(state), "timers is null")));
+            return Optional.of(Inside.byKey(
+                    Objects.requireNonNull(behavior.apply(state), "The timers method of the behavior returned null")));
         } catch (Throwable e) {
             log.error(
                     "The timers method of the behavior failed; the running timers continue unchanged",

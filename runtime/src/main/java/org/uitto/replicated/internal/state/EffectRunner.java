@@ -76,7 +76,7 @@ final class EffectRunner<Event, State> {
                 }
             } catch (Throwable e) {
                 log.error(
-                        "An effect failed after its command was committed; the next ones still run",
+                        "A side effect failed after its command was committed; the remaining side effects still run",
                         ApplicationExceptionPolicy.contain(e));
             }
         }
@@ -106,7 +106,9 @@ final class EffectRunner<Event, State> {
             message = reply.messageFor(handled.stateAfter);
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
-            log.error("The reply function of a command without events failed", e);
+            log.error(
+                    "The function that computes the reply threw an exception, for a command that persisted no events",
+                    e);
             return new Failed(
                     origin.number(),
                     attempt,

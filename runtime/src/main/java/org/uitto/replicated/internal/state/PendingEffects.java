@@ -64,7 +64,7 @@ final class PendingEffects<Event, State> {
                 return proposed;
             }
         }
-        throw new NoSuchElementException("No command is waiting to be committed");
+        throw new NoSuchElementException("A log entry was committed, but the leader has no pending command for it");
     }
 
     /** Records that leadership is confirmed for this ticket and all earlier ones. */

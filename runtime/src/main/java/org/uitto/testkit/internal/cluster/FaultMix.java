@@ -59,7 +59,8 @@ final class FaultMix {
                 return share.fault();
             }
         }
-        throw new IllegalStateException("The weights of " + shares + " are inconsistent");
+        throw new IllegalStateException(
+                "Cannot choose a random fault: the weights of " + shares + " do not add up to their total");
     }
 
     /** Returns a random mix of these kinds for one run. */

@@ -120,7 +120,7 @@ final class GroupLog {
         if (at < committed.size()) {
             sink.require(
                     committed.get(at).position().equals(position),
-                    "State Machine Safety",
+                    "Two nodes committed different entries at one index (State Machine Safety)",
                     node,
                     position,
                     committed.get(at));
@@ -134,12 +134,19 @@ final class GroupLog {
                 holders.add(member);
             }
         }
-        sink.require(deciding.isQuorum(holders), "Committed on a quorum", node, position, deciding, holders, state);
+        sink.require(
+                deciding.isQuorum(holders),
+                "An entry was committed before a quorum had it on disk",
+                node,
+                position,
+                deciding,
+                holders,
+                state);
         committed.add(new Commitment(position, state.term()));
         Configuration known = now.configurationAt(position.index()).orElse(initial);
         sink.require(
                 known.version() >= configuration.version(),
-                "The agreed protocol version never decreases",
+                "A committed configuration lowered the group's protocol version",
                 node,
                 position,
                 known.version(),
@@ -159,7 +166,7 @@ final class GroupLog {
         LogPosition snapshot = now.snapshot().map(StoredSnapshot::position).orElse(LogPosition.ZERO);
         sink.require(
                 now.base().index() <= snapshot.index() && snapshot.index() <= next.commitIndex(),
-                "A log is compacted only up to a committed snapshot",
+                "A log was compacted beyond its snapshot, or the snapshot is beyond the commit index",
                 node,
                 now.base(),
                 snapshot,
@@ -167,7 +174,7 @@ final class GroupLog {
         for (LogPosition position : List.of(now.base(), snapshot)) {
             sink.require(
                     position.index() == 0 || isCommitted(position),
-                    "A snapshot is at a committed position",
+                    "A snapshot or the start of a log is at an uncommitted position",
                     node,
                     position);
         }

@@ -40,7 +40,7 @@ final class LeaderInvariants {
         checkSingleChange(node.node(), leader, now);
         sink.require(
                 !isNew || mayBeElected(node, now, leader.commitIndex()),
-                "Only a voter is elected",
+                "A node that is not a voter was elected leader",
                 node.node(),
                 leader);
         NodeId other = leaders.putIfAbsent(leader.term(), node.node());
@@ -49,7 +49,7 @@ final class LeaderInvariants {
                 isNew
                         || leader.commitIndex() == before.commitIndex()
                         || now.termAt(leader.commitIndex()) == leader.term(),
-                "Only an entry of the leader's term is committed by counting",
+                "A leader committed an entry of an earlier term by counting replicas",
                 node.node(),
                 before,
                 leader);
@@ -75,7 +75,7 @@ final class LeaderInvariants {
                 : now.positionAt(progress.matchIndex());
         sink.require(
                 matched.index() == 0 || group.hasLeftTerm(leader.term(), peer) || group.hasOnDisk(peer, matched),
-                "matchIndex is durable at the follower",
+                "A leader's matchIndex covers an entry that the follower does not have on disk",
                 node,
                 leader.term(),
                 peer,
@@ -96,7 +96,7 @@ final class LeaderInvariants {
         boolean ofThisTerm = now.configurationIndex() >= leader.noOpIndex();
         sink.require(
                 uncommitted <= 1 || !ofThisTerm,
-                "At most one configuration is uncommitted",
+                "A leader has more than one uncommitted configuration",
                 node,
                 leader.term(),
                 leader.commitIndex(),

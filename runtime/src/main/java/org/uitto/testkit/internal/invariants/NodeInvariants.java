@@ -120,13 +120,13 @@ public final class NodeInvariants implements NodeObserver {
         }
         sink.require(
                 initial.commitIndex() >= recovered.base().index(),
-                "A node starts with a commit index at or above its snapshot",
+                "A node started with a commit index below its snapshot",
                 node,
                 recovered.base(),
                 initial);
         sink.require(
                 initial.current().term() >= durable.term(),
-                "A durable term survives a restart",
+                "A node restarted with a lower term than it had stored",
                 node,
                 durable,
                 initial);
@@ -134,7 +134,7 @@ public final class NodeInvariants implements NodeObserver {
                 initial.current().term() > durable.term()
                         || durable.votedFor().isEmpty()
                         || durable.equals(initial.current()),
-                "A durable vote survives a restart",
+                "A node lost its stored vote in a restart",
                 node,
                 durable,
                 initial);
@@ -197,7 +197,11 @@ public final class NodeInvariants implements NodeObserver {
                             && reply.outcome() instanceof Matched matched)
                     || matched.matchIndex() <= covered;
             sink.require(
-                    holds, "A follower acknowledges only entries that the request covers", node, request, outbound);
+                    holds,
+                    "A follower acknowledged entries beyond those of the AppendEntries request",
+                    node,
+                    request,
+                    outbound);
         }
     }
 
@@ -215,14 +219,19 @@ public final class NodeInvariants implements NodeObserver {
             transition.writes().forEach(this::checkAdmission);
         }
         term = next.term();
-        sink.require(next.term() >= before.term(), "Terms never decrease", node, before, next);
-        sink.require(next.commitIndex() >= before.commitIndex(), "commitIndex never decreases", node, before, next);
-        sink.require(next.commitIndex() <= now.last().index(), "Only entries can be committed", node, next, now.last());
+        sink.require(next.term() >= before.term(), "A node's term decreased", node, before, next);
+        sink.require(next.commitIndex() >= before.commitIndex(), "A node's commitIndex decreased", node, before, next);
+        sink.require(
+                next.commitIndex() <= now.last().index(),
+                "A node's commitIndex is beyond the end of its log",
+                node,
+                next,
+                now.last());
         sink.require(
                 next.term() > before.term()
                         || before.current().votedFor().isEmpty()
                         || next.current().equals(before.current()),
-                "A node votes at most once per term",
+                "A node changed its vote within a term",
                 node,
                 before,
                 next);
@@ -250,7 +259,7 @@ public final class NodeInvariants implements NodeObserver {
             sink.require(
                     !group.hasLostAdmission(node)
                             || groupLog.hasNamed(saved.value().own()),
-                    "A replacement storage is admitted only through the log",
+                    "A node with a replaced disk regained its vote without a log entry that admits that disk",
                     node,
                     saved);
         }
@@ -300,7 +309,7 @@ public final class NodeInvariants implements NodeObserver {
                 matchIndex >= own.base().index() && matchIndex <= own.last().index();
         sink.require(
                 !known || groupLog.isIn(leader.log, own.positionAt(matchIndex)),
-                "An acknowledged entry is the leader's",
+                "A follower acknowledged an entry that is not in the leader's log",
                 node,
                 ofTerm,
                 matchIndex);
@@ -308,24 +317,29 @@ public final class NodeInvariants implements NodeObserver {
 
     /** Checks a message that the node is about to send. */
     public void checkOutgoing(PeerMessage message) {
-        sink.require(durable.term() >= message.term(), "A term is durable before it is sent", node, message, durable);
+        sink.require(
+                durable.term() >= message.term(),
+                "A node sent a message before its term was on disk",
+                node,
+                message,
+                durable);
         if (message instanceof AppendEntriesReply reply && reply.outcome() instanceof Matched matched) {
             // An entry that was acknowledged in an earlier term may have been replaced since, in the same write that
             // stored it.
             sink.require(
                     reply.term() < term || matched.matchIndex() <= durableLast.index(),
-                    "An acknowledged entry is durable",
+                    "A follower acknowledged an entry before it was on disk",
                     node,
                     matched,
                     durableLast);
             checkAcknowledgedEntry(reply.term(), matched.matchIndex());
         } else if (message instanceof RequestVoteReply vote && vote.granted()) {
-            sink.require(!isRejoining, "A rejoining node does not vote", node, vote);
+            sink.require(!isRejoining, "A node voted while it was still rejoining after a loss of data", node, vote);
             sink.require(
                     durable.term() > vote.term()
                             || (durable.term() == vote.term()
                                     && durable.votedFor().isPresent()),
-                    "A vote is durable before it is granted",
+                    "A node granted a vote before the vote was on disk",
                     node,
                     vote,
                     durable);
@@ -334,7 +348,7 @@ public final class NodeInvariants implements NodeObserver {
                     durable.term() > request.term()
                             || (durable.term() == request.term()
                                     && durable.votedFor().filter(node::equals).isPresent()),
-                    "A candidate's own vote is durable before it requests votes",
+                    "A candidate requested votes before its own vote was on disk",
                     node,
                     request,
                     durable);

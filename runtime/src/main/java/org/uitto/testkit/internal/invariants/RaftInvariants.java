@@ -44,7 +44,7 @@ public final class RaftInvariants {
 
     private void require(boolean holds, String invariant, Object... details) {
         if (!holds) {
-            violated(new AssertionError("Violated invariant \"" + invariant + "\": " + List.of(details)));
+            violated(new AssertionError("Invariant violated: " + invariant + ": " + List.of(details)));
         }
     }
 

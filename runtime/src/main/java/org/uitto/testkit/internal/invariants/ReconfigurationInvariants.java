@@ -54,7 +54,12 @@ final class ReconfigurationInvariants {
         boolean isTheSame = before.transfer().isEmpty()
                 || next.transfer().isEmpty()
                 || isSameTransfer(before.transfer().get(), next.transfer().get());
-        sink.require(isTheSame, "A leadership transfer keeps its deadline", node, before.transfer(), next.transfer());
+        sink.require(
+                isTheSame,
+                "The deadline of a leadership transfer changed while it was in progress",
+                node,
+                before.transfer(),
+                next.transfer());
     }
 
     private static boolean isSameTransfer(Transfer before, Transfer next) {
@@ -71,7 +76,7 @@ final class ReconfigurationInvariants {
             LogPosition naming = now.positionAt(named);
             newVoters.forEach(voter -> sink.require(
                     isOnDisk.test(voter, naming),
-                    "A promoted node has stored the entry that added it",
+                    "A node was promoted to voter before it had stored the entry that added it",
                     node,
                     voter,
                     naming,

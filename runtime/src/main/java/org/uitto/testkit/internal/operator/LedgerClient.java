@@ -93,7 +93,7 @@ final class LedgerClient {
         if (receipt == null) {
             invariants.require(
                     failure instanceof ReplicationException,
-                    "A command gets a reply or a typed error",
+                    "A command failed with an error other than a ReplicationException",
                     () -> name + " got " + failure);
             if (failure instanceof ReplicationException typed && typed.isWithoutEffect()) {
                 invariants.refused(id);
@@ -107,7 +107,7 @@ final class LedgerClient {
         }
         invariants.require(
                 receipt.history() >= before || receipt.history() == invariants.current(),
-                "A client never returns to an older history",
+                "A client went back to the log history from before a restore or forced recovery",
                 () -> name + " went from history " + before + " to " + receipt.history());
         latest = Optional.of(receipt);
     }

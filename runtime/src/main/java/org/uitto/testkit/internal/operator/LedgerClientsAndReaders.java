@@ -73,7 +73,7 @@ final class LedgerClientsAndReaders {
             invariants.require(
                     world.nowNanos() < deadlineNanos,
                     invariant,
-                    () -> "not within " + LIMIT.toSeconds() + " s; " + details.get());
+                    () -> "waited " + LIMIT.toSeconds() + " s; " + details.get());
             world.runFor(POLL_INTERVAL);
         }
     }
@@ -87,13 +87,16 @@ final class LedgerClientsAndReaders {
         List<Appended> earlier = invariants.acknowledged();
         LedgerClient probe =
                 new LedgerClient(nodes.cluster(), invariants, ++startedCount, contacts, PROBE_PAUSE_MILLIS);
-        await("A healthy majority serves clients", () -> probe.latest().isPresent(), () -> "no reply from " + contacts);
+        await(
+                "A client was not served although a majority is healthy",
+                () -> probe.latest().isPresent(),
+                () -> "no reply from " + contacts);
         probe.stop();
         Receipt receipt = probe.latest().orElseThrow();
         invariants.requireContains(receipt, earlier);
         long before = invariants.timerCount();
         await(
-                "Timers fire while clocks are correct",
+                "A timer did not fire although the clocks are correct",
                 () -> !nodes.hasTimer() || invariants.timerCount() >= before + 2,
                 () -> "the timer is due every second");
         return receipt.event();
@@ -107,7 +110,9 @@ final class LedgerClientsAndReaders {
                         Consistency.linearizable(),
                         new ShardingEnvelope<>(Ledger.ID, new Ledger.Command.Inspect(replyTo))));
         invariants.require(
-                !head.isCorrupt(), "A divergent state is never read after a restart", () -> "read on " + node);
+                !head.isCorrupt(),
+                "A read after a restart returned a state that had diverged from the other replicas",
+                () -> "read on " + node);
     }
 
     /** Creates the entity with the timer, if the run uses one. */
@@ -131,7 +136,7 @@ final class LedgerClientsAndReaders {
         }));
         nodes.cluster().startClient(client, contacts, proxies::add);
         await(
-                "A healthy majority serves clients",
+                "A client was not served although a majority is healthy",
                 () -> {
                     proxies.forEach(proxy -> proxy.tell(message.apply(inbox)));
                     return !replies.isEmpty();
@@ -153,13 +158,13 @@ final class LedgerClientsAndReaders {
         reader.stop();
         invariants.require(
                 reader.gap().isEmpty(),
-                "All events are kept",
+                "An event reader found a gap although all events should be retained",
                 () -> reader.gap().orElseThrow());
     }
 
     private void awaitEvent(LedgerReader reader, Appended event) {
         await(
-                "A reader gets every event or an error",
+                "An event reader received neither an event nor an error",
                 () -> reader.hasPassed(event),
                 () -> "it still waits for command " + event.id());
     }

@@ -93,7 +93,7 @@ final class LedgerReader {
                 && happened.event() instanceof Appended event) {
             invariants.require(
                     hashes.isEmpty() || hashes.lastEntry().getValue() == event.previous(),
-                    "A reader gets every event or an error",
+                    "An event reader missed an event without an error",
                     () -> name + " read offset " + envelope.offset() + ", which does not follow " + storedOffset);
             hashes.put(envelope.offset().index(), event.hash());
         }
@@ -116,7 +116,7 @@ final class LedgerReader {
         } else {
             invariants.require(
                     failure instanceof TimeoutException,
-                    "A stream fails with a documented error",
+                    "An event stream failed with an undocumented error",
                     () -> name + " got " + failure);
         }
     }

@@ -53,7 +53,7 @@ final class OperatorInvariants {
     /** Fails the run unless {@code holds}. */
     void require(boolean holds, String invariant, Supplier<String> details) {
         if (!holds) {
-            world.fail(new AssertionError("Violated invariant \"" + invariant + "\": " + details.get()));
+            world.fail(new AssertionError("Invariant violated: " + invariant + ": " + details.get()));
         }
     }
 
@@ -105,13 +105,13 @@ final class OperatorInvariants {
     void applied(NodeId node, long head, Appended event) {
         require(
                 event.previous() == head,
-                "An event is applied to the state that it was decided on",
+                "An event was applied to another state than its command handler saw",
                 () -> node + " applies " + event + " to " + head);
         if (events.putIfAbsent(event.hash(), event) == null && event.id() != Ledger.TIMER) {
             Set<Long> others = hashesByCommand.computeIfAbsent(event.id(), id -> new HashSet<>());
             require(
                     others.isEmpty() || Collections.disjoint(others, chainOf(head)),
-                    "A command takes effect once",
+                    "A command took effect twice",
                     () -> node + " applies command " + event.id() + " again");
             others.add(event.hash());
         }
@@ -130,7 +130,7 @@ final class OperatorInvariants {
     void replied(NodeId client, long id, Receipt receipt) {
         require(
                 receipt.event().id() == id,
-                "A client gets the reply to its own command",
+                "A client received the reply to another command",
                 () -> client + " sent command " + id + " and received " + receipt);
         acknowledgedCount++;
         acknowledged
@@ -147,19 +147,19 @@ final class OperatorInvariants {
     void requireContains(Receipt receipt, List<Appended> earlier) {
         require(
                 receipt.history() == current,
-                "The current history serves new clients",
+                "A new client was served by a group from before the last restore or forced recovery",
                 () -> receipt + " is not of history " + current);
         Set<Long> chain = chainOf(receipt.event().previous());
         for (long id : refused) {
             require(
                     Collections.disjoint(chain, hashesByCommand.getOrDefault(id, Set.of())),
-                    "A refused command has no effect",
+                    "A refused command took effect",
                     () -> "history " + current + " contains command " + id);
         }
         for (Appended event : earlier) {
             require(
                     chain.contains(event.hash()),
-                    "An acknowledged command took effect",
+                    "An acknowledged command was lost",
                     () -> "history " + current + " lacks command " + event.id());
         }
     }
@@ -223,7 +223,7 @@ final class OperatorInvariants {
         } else if (historyOf(node) == NONE && state instanceof RoleState.Leader) {
             require(
                     acknowledged().isEmpty(),
-                    "A group is bootstrapped once",
+                    "A group was bootstrapped a second time",
                     () -> node + " leads with a log of its own");
             assign(node, current);
         } else if (historyOf(node) == NONE) {
@@ -236,6 +236,6 @@ final class OperatorInvariants {
 
     private void halted(NodeId node, String reason) {
         world.trace().add(node + " of history " + historyOf(node) + " halts");
-        require(historyOf(node) != current, "No node of a healthy majority halts", () -> node + ": " + reason);
+        require(historyOf(node) != current, "A node of a healthy majority halted", () -> node + ": " + reason);
     }
 }

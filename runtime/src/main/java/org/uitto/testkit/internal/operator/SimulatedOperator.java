@@ -113,7 +113,10 @@ final class SimulatedOperator {
     }
 
     private void checkAll() {
-        users.await("All members take part", () -> members.stream().allMatch(this::takesPart), this::statuses);
+        users.await(
+                "A member did not participate in its group",
+                () -> members.stream().allMatch(this::takesPart),
+                this::statuses);
         Appended latest = users.checkService(members);
         users.checkReaders(latest);
         if (hasAllEvents) {
@@ -142,7 +145,7 @@ final class SimulatedOperator {
                 : Optional.of(anyBackup().file());
         int before = backups.size();
         users.await(
-                "A healthy majority can be backed up",
+                "No backup succeeded although a majority is healthy",
                 () -> {
                     commands.backUp(since).ifPresent(file -> backups.add(new Backup(file, acknowledged, hasAllEvents)));
                     return backups.size() > before;
@@ -271,14 +274,17 @@ final class SimulatedOperator {
             survivors.forEach(nodes::start);
         }
         users.await(
-                "A group without a majority can be recovered",
+                "The forced recovery of a group without a majority was refused",
                 () -> commands.planRecovery(lost).obstacle().isEmpty(),
                 this::statuses);
         RecoveryPlan plan = commands.planRecovery(lost);
         invariants.switchTo(invariants.newHistory(), List.of());
         invariants.assign(new NodeId(plan.survivors().get(0).node()), invariants.current());
         RecoveryOutcome outcome = commands.recover(plan);
-        invariants.require(outcome.result() == RecoveryOutcome.Result.DONE, "A recovery completes", outcome::toString);
+        invariants.require(
+                outcome.result() == RecoveryOutcome.Result.DONE,
+                "A forced recovery did not complete",
+                outcome::toString);
         hasAllEvents = false; // The survivors may not have copied them all.
         setMembers(survivors);
         users.addClient();
@@ -361,7 +367,7 @@ final class SimulatedOperator {
         nodes.start(corrupted);
         world.runFor(Duration.ofSeconds(40));
         users.await(
-                "A divergent state is repaired without a write",
+                "A replica's divergent state was not repaired while the group was idle",
                 () -> commands.stateDigest(corrupted).equals(commands.stateDigest(followers.get(1))),
                 this::statuses);
         users.checkRead(corrupted);
@@ -389,7 +395,7 @@ final class SimulatedOperator {
 
     private void changeMembers(MembershipChange change) {
         users.await(
-                "A change of members completes",
+                "A membership change did not complete",
                 () -> commands.changeMembers(change),
                 () -> change + ", " + statuses());
     }

@@ -24,7 +24,7 @@ public final class ClientHistoryRecorder {
 
     public static ClientHistory record(long seed, int operations) {
         if (operations < 1) {
-            throw new IllegalArgumentException("A history needs at least 1 operation, not " + operations);
+            throw new IllegalArgumentException("A client history needs at least 1 operation, not " + operations);
         }
         RaftRun.Recorded recorded = RaftRun.record(
                 seed, operations, world -> RunSetup.generate(world).with(workloads(world.random("history"))));

@@ -75,18 +75,16 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
             public void stateChanged(
                     boolean byCommandHandler, Object message, Object before, Object changed, String field) {
                 if (byCommandHandler || !allowsMutableState) {
-                    report.accept(
-                            new DetectedBug(
-                                    Kind.STATE_CHANGED,
-                                    "The " + (byCommandHandler ? "command" : "event") + " handler of " + name
-                                            + " changes the state, on " + ValueFormatter.text(message) + ", in " + field
-                                            + ": it was "
-                                            + ValueFormatter.text(before) + " when the handler was called and is now "
-                                            + ValueFormatter.text(changed) + ". "
-                                            + (byCommandHandler
-                                                    ? "Only events are replicated: make the change in the event handler."
-                                                    : "That is correct, but a node must copy the state for each command. Return a"
-                                                            + " new state, or call ReplicatedTestKit.allowingMutableState().")));
+                    report.accept(new DetectedBug(
+                            Kind.STATE_CHANGED,
+                            "The " + (byCommandHandler ? "command" : "event") + " handler of " + name
+                                    + " changes the state in place while handling " + ValueFormatter.text(message)
+                                    + " (in " + field + "): it was " + ValueFormatter.text(before)
+                                    + " when the handler was called and is now " + ValueFormatter.text(changed) + ". "
+                                    + (byCommandHandler
+                                            ? "Only events are replicated: make the change in the event handler."
+                                            : "This works, but makes the node copy the state for each command. Return a new state, or"
+                                                    + " call ReplicatedTestKit.allowingMutableState().")));
                 }
             }
 
@@ -106,7 +104,10 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
         try {
             return handler.apply(state, command);
         } finally {
-            requireUnchanged(state, before, "The command handler of " + name + " changes the state, on " + description);
+            requireUnchanged(
+                    state,
+                    before,
+                    "The command handler of " + name + " changes the state in place while handling " + description);
             requireNoReply(description, repliedBefore);
             requireNoSideEffect(description, scheduledBefore);
         }
@@ -118,7 +119,10 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
         Fingerprint stateBefore = track(state, "it was given to the event handler for " + description);
         Fingerprint eventBefore = values.fingerprint(event);
         State after = handler.apply(state, event);
-        requireUnchanged(state, stateBefore, "The event handler of " + name + " changes the state, on " + description);
+        requireUnchanged(
+                state,
+                stateBefore,
+                "The event handler of " + name + " changes the state in place while handling " + description);
         if (!values.fingerprint(event).matches(eventBefore)) {
             report.accept(new DetectedBug(
                     Kind.STATE_CHANGED,
@@ -160,7 +164,9 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
         return Optional.ofNullable(known.get(state))
                 .filter(earlier -> !earlier.print().matches(now))
                 .map(earlier -> changed(
-                        "A state of " + name + " was changed after it had been handed out", earlier, now.text()));
+                        "A state of " + name + " was changed after it had been passed to or returned by a handler",
+                        earlier,
+                        now.text()));
     }
 
     private Fingerprint track(State state, String as) {

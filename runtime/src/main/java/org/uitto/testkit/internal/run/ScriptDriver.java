@@ -45,7 +45,7 @@ final class ScriptDriver<Command> extends ScriptedRun<Command> {
                 return replicas.leader().get();
             }
         }
-        throw new AssertionError("No node leads after " + TIMEOUT.toSeconds() + " s");
+        throw new AssertionError("No leader was elected within " + TIMEOUT.toSeconds() + " s");
     }
 
     @Override

@@ -233,7 +233,8 @@ final class TestKitRun<Command, Event, State> {
         BehaviorSerializabilityCheck.missingForLog(values.system(), newBehavior())
                 .ifPresent(missing -> {
                     throw new DetectedBug(
-                            Kind.NOT_SERIALIZABLE, "The events or commands of " + settings.name() + ": " + missing);
+                            Kind.NOT_SERIALIZABLE,
+                            "The events or commands of " + settings.name() + " cannot be serialized: " + missing);
                 });
         State empty = Rehearsal.of(newBehavior()).emptyState();
         values.serializationError(empty).ifPresent(error -> {

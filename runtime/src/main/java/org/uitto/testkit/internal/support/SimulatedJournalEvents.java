@@ -26,8 +26,9 @@ public final class SimulatedJournalEvents {
     public void append(List<PersistentRepr> events) {
         for (PersistentRepr event : events) {
             if (event.sequenceNr() != highestSequenceNr + 1) {
-                throw new IllegalStateException("Event " + event.sequenceNr() + " of " + event.persistenceId()
-                        + " was written after event " + highestSequenceNr);
+                throw new IllegalStateException("Out-of-order write to the simulated journal: persistence id "
+                        + event.persistenceId() + " wrote sequence number " + event.sequenceNr() + ", but the next is "
+                        + (highestSequenceNr + 1));
             }
             bySequenceNr.put(event.sequenceNr(), event);
             highestSequenceNr = event.sequenceNr();

@@ -53,7 +53,8 @@ final class ProtocolTrace {
     String number(NodeId node) {
         String number = numberOf.get(node);
         if (number == null) {
-            throw new IllegalArgumentException("Node " + node + " is not one of " + numberOf.keySet());
+            throw new IllegalArgumentException(
+                    "Node " + node + " is not among the nodes of the protocol trace, " + numberOf.keySet());
         }
         return number;
     }

@@ -81,7 +81,7 @@ final class TraceServer {
     }
 
     void standForElection() {
-        require(state.role() != Role.LEADER, "a leader does not stand for election");
+        require(state.role() != Role.LEADER, "a leader started an election");
         state = new State(state.term() + 1, id, state.commit(), Role.CANDIDATE, state.log());
         responded.clear();
         granted.clear();
@@ -96,17 +96,19 @@ final class TraceServer {
     boolean becomeFollower(State traced) {
         if (becomesFollower) {
             becomesFollower = false;
-            require(traced.term() == state.term() && traced.role() == state.role(), "the message has made it " + state);
+            require(
+                    traced.term() == state.term() && traced.role() == state.role(),
+                    "the term or role differs from the state that the received message leads to, " + state);
             return false;
         }
-        require(state.role() != Role.FOLLOWER, "a follower need not become one");
+        require(state.role() != Role.FOLLOWER, "a node became follower although it already was one");
         state = state.as(Role.FOLLOWER);
         return true;
     }
 
     void lead() {
-        require(state.role() == Role.CANDIDATE, "a leader was a candidate");
-        require(isQuorum(granted), "a leader has the votes of a quorum, not of " + granted);
+        require(state.role() == Role.CANDIDATE, "a node became leader without being a candidate");
+        require(isQuorum(granted), "a node became leader without a quorum, with the votes of " + granted);
         state = state.as(Role.LEADER);
         matchIndex.clear();
         matchIndex.put(id, (long) log.size());
@@ -127,7 +129,7 @@ final class TraceServer {
         boolean ofThisTerm = reached > 0 && log.get((int) reached - 1) == state.term();
         require(
                 ofThisTerm && reached > state.commit(),
-                "a quorum has an entry of this term that was not committed yet");
+                "the leader committed although no quorum has a new entry of its term");
         state = state.withCommit(reached);
     }
 
@@ -146,16 +148,20 @@ final class TraceServer {
     }
 
     void send(TraceMessage message) {
-        require(message.term() == state.term(), "a node sends messages of its current term");
-        require(TraceSpecification.maySend(state.role(), message.type()), "its role sends this");
+        require(message.term() == state.term(), "a node sent a message with another term than its own");
+        require(
+                TraceSpecification.maySend(state.role(), message.type()),
+                "a node sent a type of message that its role does not send");
         boolean toItself = message.to().equals(id);
         if (message.type().isResponse() && !toItself) {
             require(
                     dueResponses.remove(message.normalized()),
-                    "a response is one of those that are due: " + dueResponses);
+                    "a node sent a response that is not among the expected ones: " + dueResponses);
             return; // It has been pending since the request arrived.
         }
-        require(message.equals(expected(message, toItself)), "the message is " + expected(message, toItself));
+        require(
+                message.equals(expected(message, toItself)),
+                "a node sent another message than the expected " + expected(message, toItself));
         int from = (int) message.index();
         List<Long> terms = message.type() == TraceMessage.Type.APP
                 ? List.copyOf(log.subList(from, from + message.entries()))
@@ -179,7 +185,7 @@ final class TraceServer {
                 long last = sent.index() + sent.entries();
                 require(
                         !toItself && sent.index() >= matchIndex.getOrDefault(to, 0L) && last <= log.size(),
-                        "sent entries follow the match index");
+                        "the leader sent entries to itself, from before the follower's match index, or from beyond its log");
                 long commit = Math.min(state.commit(), last);
                 yield new TraceMessage(
                         TraceMessage.Type.APP,
@@ -193,7 +199,7 @@ final class TraceServer {
                         false,
                         0);
             }
-            case HEARTBEAT_RESP -> throw new AssertionError("a heartbeat response goes to another node");
+            case HEARTBEAT_RESP -> throw new AssertionError("a node sent a heartbeat response to itself");
         };
     }
 
@@ -240,7 +246,7 @@ final class TraceServer {
             respond(rejection(request));
             return;
         }
-        require(state.role() != Role.LEADER, "a term has one leader");
+        require(state.role() != Role.LEADER, "a leader received a request from another leader of its term");
         state = state.as(Role.FOLLOWER);
         if (request.type() == TraceMessage.Type.HEARTBEAT) {
             // The specification lets a heartbeat raise a commit index, but not be the first to do so.

@@ -44,7 +44,7 @@ final class TraceSpecification {
                 specification.checkLogs();
             } catch (AssertionError e) {
                 throw new AssertionError(
-                        "Event " + (i + 1) + " is not allowed: " + e.getMessage() + ": "
+                        "Event " + (i + 1) + " of the protocol trace is not allowed: " + e.getMessage() + ": "
                                 + trace.get(i).json(i + 1),
                         e);
             }
@@ -52,13 +52,13 @@ final class TraceSpecification {
     }
 
     private void step(TraceEvent event) {
-        require(event.voters().equals(voters), "the members are still " + voters);
+        require(event.voters().equals(voters), "the voters changed during the trace; they were " + voters);
         if (event.name().equals("InitState")) {
             start(event);
             return;
         }
         TraceServer server = Optional.ofNullable(servers.get(event.node()))
-                .orElseThrow(() -> new AssertionError("a node starts before it does anything"));
+                .orElseThrow(() -> new AssertionError("a node has an event before its InitState event"));
         Optional<TraceMessage> message = event.message();
         switch (event.name()) {
             case "BecomeCandidate" -> server.standForElection();
@@ -72,7 +72,7 @@ final class TraceSpecification {
             case "Commit" -> server.commit();
             case "Ready" -> ready(server);
             default ->
-                exchange(event, server, message.orElseThrow(() -> new AssertionError("the event name is known")));
+                exchange(event, server, message.orElseThrow(() -> new AssertionError("the event has an unknown name")));
         }
         if (!event.name().startsWith("Receive") && !event.name().equals("Replicate")) {
             requireState(event, server);
@@ -82,12 +82,12 @@ final class TraceSpecification {
     private void exchange(TraceEvent event, TraceServer server, TraceMessage message) {
         boolean sends = event.name().equals("Send" + message.type().event());
         boolean receives = event.name().equals("Receive" + message.type().event());
-        require(sends || receives, "the name of an event matches its message type");
+        require(sends || receives, "the name of the event does not match its message type");
         if (sends) {
-            require(message.from().equals(event.node()), "a node sends its own messages");
+            require(message.from().equals(event.node()), "a node sent a message that names another sender");
             server.send(message);
         } else {
-            require(message.to().equals(event.node()), "a node receives what is meant for it");
+            require(message.to().equals(event.node()), "a node received a message that is addressed to another node");
             requireState(event, server);
             receive(server, message);
         }
@@ -107,11 +107,13 @@ final class TraceSpecification {
     private void becomeLeader(TraceServer server) {
         server.lead();
         String other = leaders.putIfAbsent(server.term(), server.id());
-        require(other == null || other.equals(server.id()), "a term has one leader, which is already " + other);
+        require(
+                other == null || other.equals(server.id()),
+                "a second node became leader in the term of leader " + other);
         for (TraceServer each : servers.values()) {
             require(
                     server.hasAll(each.committed()) || each.term() > server.term(),
-                    "a leader has all committed entries, including those of " + each.id());
+                    "the new leader lacks entries committed by node " + each.id());
         }
     }
 
@@ -125,7 +127,7 @@ final class TraceSpecification {
     private void receive(TraceServer server, TraceMessage received) {
         TraceMessage message = received.normalized();
         int copies = network.getOrDefault(message, 0);
-        require(copies > 0, "a message was sent, and its sender was ready since then");
+        require(copies > 0, "a node received a message that was never sent, or before its sender's Ready event");
         network.put(message, copies - 1);
         server.receive(message, entriesInFlight.getOrDefault(message, List.of()));
     }
@@ -133,20 +135,22 @@ final class TraceSpecification {
     private void checkLogs() {
         List<TraceServer> all = new ArrayList<>(servers.values());
         for (TraceServer one : all) {
-            require(one.state().commit() <= one.state().log(), "only entries are committed");
+            require(one.state().commit() <= one.state().log(), "a node's commit index is beyond the end of its log");
             for (TraceServer other : all) {
                 List<Long> shorter =
                         one.committed().size() <= other.committed().size() ? one.committed() : other.committed();
                 List<Long> longer = shorter == one.committed() ? other.committed() : one.committed();
                 require(
                         shorter.equals(longer.subList(0, shorter.size())),
-                        one.id() + " and " + other.id() + " have committed the same");
+                        one.id() + " and " + other.id() + " have committed different entries");
             }
         }
     }
 
     private static void requireState(TraceEvent event, TraceServer server) {
-        require(event.state().equals(server.state()), "the state of the node is " + server.state());
+        require(
+                event.state().equals(server.state()),
+                "the traced state of the node differs from the expected " + server.state());
     }
 
     static void require(boolean holds, String rule) {

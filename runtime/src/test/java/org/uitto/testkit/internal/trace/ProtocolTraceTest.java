@@ -110,7 +110,7 @@ class ProtocolTraceTest {
                         && event.node().equals(trace.get(asked).node()));
         trace.remove(ready);
 
-        assertRefused(trace, "its sender was ready");
+        assertRefused(trace, "before its sender's Ready event");
     }
 
     @Test
@@ -131,7 +131,7 @@ class ProtocolTraceTest {
             }
         }
 
-        assertRefused(trace, "its sender was ready");
+        assertRefused(trace, "before its sender's Ready event");
     }
 
     @Test
@@ -150,7 +150,7 @@ class ProtocolTraceTest {
         trace.removeIf(event -> event.name().equals("ReceiveRequestVoteResponse")
                 && !event.message().orElseThrow().from().equals(event.node()));
 
-        assertRefused(trace, "the votes of a quorum");
+        assertRefused(trace, "became leader without a quorum");
     }
 
     @Test
@@ -159,7 +159,7 @@ class ProtocolTraceTest {
         trace.removeIf(event -> event.name().equals("ReceiveAppendEntriesResponse")
                 && !event.message().orElseThrow().from().equals(event.node()));
 
-        assertRefused(trace, "a quorum has an entry of this term");
+        assertRefused(trace, "no quorum has a new entry of its term");
     }
 
     @Test
@@ -176,7 +176,7 @@ class ProtocolTraceTest {
                 restart,
                 new TraceEvent(event.name(), event.node(), state.withVote(otherVote), event.voters(), event.message()));
 
-        assertRefused(trace, "the state of the node is");
+        assertRefused(trace, "the traced state of the node differs");
     }
 
     private static void assertRefused(List<TraceEvent> trace, String rule) {

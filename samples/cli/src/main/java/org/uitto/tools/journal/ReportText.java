@@ -30,11 +30,13 @@ final class ReportText {
             case REWRITE -> out.println("The old files are moved aside, and all readable records are rewritten.");
         }
         plan.lost()
-                .forEach(range -> out.println("Lost: " + range + "; the persistence id is refused from then on, unless"
-                        + " it is discarded."));
+                .forEach(range -> out.println("Lost: " + range
+                        + "; after the repair, the journal refuses to replay or write this persistence id until it"
+                        + " is discarded with --discard."));
         if (plan.refusesEveryone()) {
-            out.println(
-                    "The lost events cannot be attributed to a persistence id: every persistence id is refused from then on, unless it is discarded.");
+            out.println("It is unknown which persistence ids lost events in the corrupt part of the journal. After"
+                    + " the repair, the journal refuses to replay or write any persistence id until it is"
+                    + " discarded with --discard.");
         }
         plan.discarded()
                 .forEach((id, highest) -> out.println("Discarded: all events of persistence id \"" + id

@@ -106,7 +106,7 @@ public final class EraseCommand implements Callable<Integer> {
             printJson("under-way", status, "");
             printText(entity + " is erased, but may still be on the disks of these members:");
             status.outstanding().forEach(member -> printText("  " + member.node() + ": " + member.reason()));
-            printText("They continue on their own. To check again, run this command without --yes.");
+            printText("These members remove the data on their own. To check again, run this command without --yes.");
         } else {
             printJson("not-erased", status, "");
             printText(entity + " was never erased. To erase it permanently, run this command again with --yes.");

@@ -161,7 +161,7 @@ public final class MembersCommand {
                             arity = "1..*",
                             paramLabel = NODE_LABEL,
                             converter = NewMemberArgument.Converter.class,
-                            description = "The nodes and their addresses.")
+                            description = "The nodes to add, with their addresses.")
                     List<NewMemberArgument> nodes) {
         MembershipChange change = MembershipChange.NONE;
         for (NewMemberArgument node : nodes) {
@@ -182,7 +182,7 @@ public final class MembersCommand {
                             arity = "1..*",
                             paramLabel = "NODE",
                             converter = NodeArgumentParser.class,
-                            description = "The nodes.")
+                            description = "The nodes to remove.")
                     List<NodeId> nodes) {
         return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::removing));
     }
@@ -199,7 +199,7 @@ public final class MembersCommand {
                             arity = "1..*",
                             paramLabel = "NODE",
                             converter = NodeArgumentParser.class,
-                            description = "The nodes.")
+                            description = "The learners to promote.")
                     List<NodeId> nodes) {
         return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::promoting));
     }

@@ -31,7 +31,7 @@ final class RecoveryText {
                 + writtenAt(plan.committedWritten()) + " is kept.");
         if (best.last().index() > best.commitIndex()) {
             out.println(plan.actor() + ": entries up to " + best.last().index() + writtenAt(plan.lastWritten())
-                    + " also take effect; others may have been acknowledged in their place.");
+                    + " also take effect, although the lost nodes may have committed other entries in their place.");
         }
         out.println(plan.actor() + ": anything else that was acknowledged is LOST.");
         out.println(plan.actor() + ": it would continue with the data of " + best.node() + " and the nodes "

@@ -49,7 +49,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "NODE",
             converter = NodeArgumentParser.class,
-            description = "Only on this node.")
+            description = "Take the snapshot only on this node.")
     private @Nullable NodeId node;
 
     @Override

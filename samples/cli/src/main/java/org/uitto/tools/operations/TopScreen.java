@@ -97,7 +97,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         notices.stream().limit(maxNotices).forEach(lines::add);
         if (notices.size() > maxNotices) {
             lines.add(new ScreenLine(
-                    "And " + (notices.size() - maxNotices) + " more, which \"status\" shows.",
+                    "And " + (notices.size() - maxNotices) + " more problems or warnings; \"status\" shows all.",
                     notices.get(maxNotices).style()));
         }
         lines.add(ScreenLine.plain(""));

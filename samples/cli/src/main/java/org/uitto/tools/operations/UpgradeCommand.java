@@ -19,8 +19,9 @@ import picocli.CommandLine.Spec;
 /** {@code upgrade}: finalizes a rolling update, after which no downgrade is possible. */
 @Command(
         name = "upgrade",
-        description =
-                "Makes all groups agree on the version of Uitto that all nodes were updated to. After that, a downgrade is no longer possible. Without --yes it only explains the consequences and checks the preconditions.")
+        description = "Finalizes a rolling update: switches all groups to the newest protocol version, once all"
+                + " nodes run the new release. After that, a downgrade is no longer possible. Without --yes"
+                + " it only explains the consequences and checks the preconditions.")
 public final class UpgradeCommand implements Callable<Integer> {
     private static final String CONSEQUENCES = """
             The upgrade cannot be undone:

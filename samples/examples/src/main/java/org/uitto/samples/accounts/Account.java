@@ -132,14 +132,20 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
 
     private Effect<Event, State> pay(State state, long amount, ActorRef<StatusReply<Long>> replyTo) {
         if (state.balance() + amount < 0) {
-            return Effect().reply(replyTo, StatusReply.error("There are only " + state.balance() + " in " + id));
+            return Effect()
+                    .reply(
+                            replyTo,
+                            StatusReply.error("Insufficient funds: account " + id + " has only " + state.balance()));
         }
         return Effect().persist(new Paid(amount)).thenReply(replyTo, after -> StatusReply.success(after.balance()));
     }
 
     private Effect<Event, State> send(State state, Send send) {
         if (send.amount() <= 0 || send.amount() > state.balance()) {
-            return Effect().reply(send.replyTo(), StatusReply.error("There are only " + state.balance() + " in " + id));
+            return Effect()
+                    .reply(
+                            send.replyTo(),
+                            StatusReply.error("Insufficient funds: account " + id + " has only " + state.balance()));
         }
         long number = state.sent().getOrDefault(send.to(), 0L) + 1;
         Transfer transfer = new Transfer(id, send.to(), number, send.amount());
@@ -153,7 +159,10 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
             return Effect().reply(receive.replyTo(), StatusReply.success(state.balance())); // A duplicate.
         } else if (transfer.number() > next) {
             return Effect()
-                    .reply(receive.replyTo(), StatusReply.error("Transfer number " + next + " must be received first"));
+                    .reply(
+                            receive.replyTo(),
+                            StatusReply.error(
+                                    "The transfer arrived out of order: number " + next + " must be received first"));
         }
         return Effect()
                 .persist(new Received(transfer))

@@ -61,7 +61,8 @@ class AccountsTest {
         assertEquals(once, twice);
         assertEquals(35, both.balance());
         assertEquals(
-                StatusReply.error("Transfer number 1 must be received first").toString(),
+                StatusReply.error("The transfer arrived out of order: number 1 must be received first")
+                        .toString(),
                 tooEarly.reply().toString());
     }
 

@@ -41,8 +41,8 @@ public final class BankCommand implements Callable<Integer> {
 
     @Option(
             names = "--moves",
-            description =
-                    "Afterwards, adds a fourth and a fifth node and removes the first. No command may fail meanwhile.")
+            description = "After the leader kills, adds a fourth and a fifth node and removes the first. No command"
+                    + " may fail meanwhile.")
     private boolean moves;
 
     @Option(

@@ -268,7 +268,7 @@ public final class BenchCommand implements Callable<Integer> {
         } else if (entityGroups < 1 || entityGroups > 128) {
             throw invalid("--entity-groups must be from 1 to 128.");
         } else if (entityGroups > 1 && alternative.entities == 0) {
-            throw invalid("--entity-groups is for --entities.");
+            throw invalid("--entity-groups requires --entities.");
         } else if (alternative.metrics < 0 || alternative.metrics > 10_000) {
             throw invalid("--metrics must be from 1 to 10000.");
         } else if (alternative.overload < 0) {

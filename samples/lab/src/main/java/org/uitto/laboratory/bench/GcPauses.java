@@ -31,7 +31,7 @@ final class GcPauses {
         try (Stream<String> lines = Files.lines(output)) {
             return among(lines.toList());
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read the output of a node", e);
+            throw new UncheckedIOException("Cannot read the GC pauses from the node's output file " + output, e);
         }
     }
 

@@ -127,9 +127,10 @@ final class HistoryPropertyChecks {
             long min = countBefore(acknowledgedAt, operation.callNanos()) + (isAdd ? 1 : 0);
             long max = countBefore(calledAt, operation.returnNanos());
             if (value < min || value > max) {
-                violations.add(operation + " is not from " + min + " to " + max);
+                violations.add(
+                        operation + " returned a counter value outside the possible range " + min + " to " + max);
             } else if (isAdd && !sums.add(value)) {
-                violations.add(operation + ", as another addition");
+                violations.add(operation + " returned the same counter value as another addition");
             }
         }
         long acknowledged = acknowledgedAt.length;

@@ -50,8 +50,8 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--exactly",
             defaultValue = "0",
             paramLabel = "COUNT",
-            description = "Make this many additions instead of writing for a time: each must be acknowledged, and count"
-                    + " once.")
+            description = "Increments the counter exactly COUNT times instead of running for --seconds, and checks"
+                    + " that each increment is acknowledged and applied once.")
     private long exactly;
 
     @Option(names = "--plain", description = "Prints plain lines, even in a terminal.")

@@ -41,9 +41,9 @@ final class OutcomeRecorder implements ClosedLoopLoadGenerator.Listener<Counter.
     /** Each increment yields a distinct value, so a duplicate reply means that one was lost. */
     private void checkReply(long value) {
         if (value < 1 || value > Integer.MAX_VALUE) {
-            contradiction = Optional.of("an addition returned " + value);
+            contradiction = Optional.of("an increment of the counter returned the impossible value " + value);
         } else if (returnedValues.get((int) value)) {
-            contradiction = Optional.of("two additions returned " + value);
+            contradiction = Optional.of("two increments of the counter returned the same value, " + value);
         } else {
             returnedValues.set((int) value);
         }

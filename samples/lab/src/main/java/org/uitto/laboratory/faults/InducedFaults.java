@@ -100,7 +100,8 @@ public final class InducedFaults {
             Class<?> found = Class.forName("org.apache.pekko.remote.transport.ThrottlerTransportAdapter$" + name);
             return type.cast(found.getField("MODULE$").get(null));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("This version of Pekko has no " + name, e);
+            throw new IllegalStateException(
+                    "Cannot inject network faults: this version of Pekko has no ThrottlerTransportAdapter." + name, e);
         }
     }
 }

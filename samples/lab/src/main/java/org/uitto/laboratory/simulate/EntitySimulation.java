@@ -65,7 +65,7 @@ final class EntitySimulation {
         for (String id : IDS) {
             for (int seconds = 0; !isFinished(run, id); seconds++) {
                 if (seconds == TIMEOUT_SECONDS) {
-                    throw new AssertionError("A timer of " + id + " did not fire");
+                    throw new AssertionError("A timer of entity " + id + " did not fire");
                 }
                 run.runFor(Duration.ofSeconds(1));
             }
@@ -74,7 +74,7 @@ final class EntitySimulation {
 
     private static boolean isFinished(ScriptedRun<EntityCommand<Command>> run, String id) {
         Asked<Boolean> asked = run.ask("reader", replyTo -> new ShardingEnvelope<>(id, new Finish(replyTo)));
-        run.await("an answer of " + id, asked::isDone);
+        run.await("a reply from entity " + id, asked::isDone);
         return !asked.hasFailed();
     }
 

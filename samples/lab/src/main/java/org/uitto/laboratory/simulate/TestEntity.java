@@ -129,7 +129,8 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
 
     private Effect<Event, Pages> finish(Pages pages, Finish finish) {
         if (pages.notes().stream().anyMatch(note -> note.remindAtMillis() > 0)) {
-            throw new IllegalStateException("Reminders are to come: " + pages.notes());
+            throw new IllegalStateException(
+                    "The entity cannot finish yet, because some of its timers have not fired: " + pages.notes());
         }
         return Effect().reply(finish.replyTo(), true);
     }
@@ -138,15 +139,15 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
     protected EventHandler<Pages, Event> eventHandler() {
         return (pages, event) -> {
             // With two instances of one entity, the second would handle a command without the first one's event.
-            require(event.page() == pages.page(), "An entity has a single instance", event, pages);
+            require(event.page() == pages.page(), "Two instances of one entity handled commands", event, pages);
             if (event instanceof Written written) {
                 boolean isNew = pages.notes().stream().noneMatch(note -> note.number() == written.number());
-                require(isNew, "A command takes effect once", event, pages);
+                require(isNew, "A command took effect twice", event, pages);
                 List<Note> notes = new ArrayList<>(pages.notes());
                 notes.add(new Note(written.number(), written.remindAtMillis()));
                 return new Pages(pages.page() + 1, List.copyOf(notes), false);
             } else if (event instanceof Reminded reminded) {
-                require(pages.waitsFor(reminded.number()), "A timer fires once", event, pages);
+                require(pages.waitsFor(reminded.number()), "A timer fired that was not pending", event, pages);
                 List<Note> notes = pages.notes().stream()
                         .map(note -> note.number() == reminded.number() ? new Note(note.number(), 0) : note)
                         .toList();
@@ -158,7 +159,7 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
 
     private static void require(boolean holds, String guarantee, Event event, Pages pages) {
         if (!holds) {
-            throw new AssertionError("Violated invariant \"" + guarantee + "\": " + event + " was applied to " + pages);
+            throw new AssertionError("Invariant violated: " + guarantee + ": " + event + " was applied to " + pages);
         }
     }
 }

@@ -75,7 +75,7 @@ class OutcomeRecorderTest {
         tally.onReply(0, new Counter.Value(1));
 
         assertEquals(
-                List.of("two additions returned 1"),
+                List.of("two increments of the counter returned the same value, 1"),
                 DemoResult.of(tally, 2, true).violations());
     }
 

@@ -79,7 +79,7 @@ class EntitySimulationTest {
                 assertThrows(TestKitFailure.class, () -> staleKit.seeds(1, 30).check(EntitySimulation.semantics()));
 
         assertTrue(
-                failure.what().startsWith("Violated invariant \"An entity has a single instance\": "),
+                failure.what().startsWith("Invariant violated: Two instances of one entity handled commands: "),
                 failure::getMessage);
         assertTrue(failure.story().text().contains("replicas have moved from [n"), failure::getMessage);
         assertTrue(failure.story().steps().size() < 100, failure::getMessage);

@@ -54,7 +54,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 /**
  * Registers the Kryo serializers for the messages between proxies and replicas. Named in {@code uitto.kryo.registrars}.
  */
-public final class ReplicatedRegistrar implements KryoRegistrar {
+public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int COMMAND_BATCH =
             153; // Retired ids: 120, 124 and 141 were the batch, results and status without sessions.
     private static final int GET_LEADER = 121;
@@ -88,7 +88,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
     private static final int HAS_LINEAGE = 2;
 
     /** Called when the actor system starts. */
-    public ReplicatedRegistrar() {}
+    public ReplicatedKryoRegistrar() {}
 
     @Override
     public void register(KryoRegistrations registrations) {
@@ -356,7 +356,8 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
 
     private static void writePayload(Output output, CommandPayload payload) {
         if (!(payload instanceof SerializedCommands serialized)) {
-            throw new KryoException("A batch of local commands cannot be sent to another node");
+            throw new KryoException(
+                    "A command batch that was left unserialized for the local replica cannot be sent to another node");
         }
         output.writeVarInt(serialized.count(), true);
         writeBytes(output, serialized.bytes());
@@ -433,7 +434,8 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 output.writeString(failed.failure().name());
                 output.writeString(failed.message());
             } else {
-                throw new KryoException("A local reply cannot be sent to another node");
+                throw new KryoException(
+                        "A reply that was left unserialized for a local client cannot be sent to another node");
             }
         }
     }

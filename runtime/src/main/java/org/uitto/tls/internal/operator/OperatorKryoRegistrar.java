@@ -16,9 +16,9 @@ import org.uitto.tls.internal.operator.OperatorMessage.Login;
 import org.uitto.tls.internal.operator.OperatorMessage.LoginReply;
 
 /** Serializers of {@link OperatorMessage}; named in {@code uitto.kryo.registrars}. */
-public final class OperatorRegistrar implements KryoRegistrar {
+public final class OperatorKryoRegistrar implements KryoRegistrar {
     /** Called when the actor system starts. */
-    public OperatorRegistrar() {}
+    public OperatorKryoRegistrar() {}
 
     @Override
     public void register(KryoRegistrations registrations) {

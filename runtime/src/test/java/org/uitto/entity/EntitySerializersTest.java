@@ -16,6 +16,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.Serializable;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -245,6 +247,26 @@ class EntitySerializersTest {
 
         assertContains(
                 assertThrows(IllegalArgumentException.class, () -> check.require(meter, false)), "Meter.ignored");
+    }
+
+    public record Meeting(ZonedDateTime start, OffsetDateTime end) implements Playlist.Bound {}
+
+    @Test
+    void namesTheSettingsWithWhichJacksonKeepsTimeZones() {
+        ZonedDateTime start = ZonedDateTime.parse("2024-03-01T00:30+01:00[Europe/Paris]");
+        Meeting meeting = new Meeting(start, start.toOffsetDateTime());
+        String reading = "deserialization-features.ADJUST_DATES_TO_CONTEXT_TIME_ZONE = off";
+        String writing = "serialization-features.WRITE_DATES_WITH_ZONE_ID = on";
+
+        String message = String.valueOf(assertThrows(
+                        IllegalArgumentException.class,
+                        () -> new RoundTripCheck("event", JSON, true, () -> 0).copyOf(meeting))
+                .getMessage());
+        assertTrue(message.contains(reading) && message.contains(writing), message);
+
+        ActorSystem<?> configured = start(Playlist.bindingTo("jackson-cbor") + "pekko.serialization.jackson { "
+                + reading + ", " + writing + " }");
+        assertEquals(meeting, new RoundTripCheck("event", configured, true, () -> 0).copyOf(meeting));
     }
 
     @Test

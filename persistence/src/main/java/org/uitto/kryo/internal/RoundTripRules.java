@@ -3,6 +3,8 @@ package org.uitto.kryo.internal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
@@ -33,6 +35,8 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
         implements ValueDiff.Rules {
     /** The setting that holds {@link #unchecked}. */
     public static final String SETTING = "uitto.kryo.skip-round-trip-check";
+
+    private static final Set<Class<?>> ZONED_TYPES = Set.of(ZonedDateTime.class, OffsetDateTime.class);
 
     /** Returns where {@code copy} differs from {@code original}, why, and the remedy; empty if it can replace it. */
     public Optional<String> loss(Object original, Object copy) {
@@ -263,6 +267,14 @@ public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyFie
             }
         }
         List<Field> fields = difference.fields();
+        if (maySkipAnyField
+                && !fields.isEmpty()
+                && ZONED_TYPES.contains(fields.get(fields.size() - 1).getType())) {
+            return found + " Jackson converts times to UTC by default. To keep their zone, set"
+                    + " deserialization-features.ADJUST_DATES_TO_CONTEXT_TIME_ZONE = off and"
+                    + " serialization-features.WRITE_DATES_WITH_ZONE_ID = on in pekko.serialization.jackson, or use an Instant."
+                    + override(nameOf(fields.get(fields.size() - 1)));
+        }
         Class<?> holder = fields.isEmpty()
                 ? original.getClass()
                 : fields.get(fields.size() - 1).getDeclaringClass();

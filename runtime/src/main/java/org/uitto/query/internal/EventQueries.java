@@ -143,11 +143,16 @@ public final class EventQueries {
 
     /** Finds a type by the entity type of its persistence ids, or else by the name of its key. */
     private EntityTypeInfo typeNamed(String entityType) {
-        return types.known(type -> type.idPrefix().equals(Optional.of(entityType + "|"))).stream()
+        List<EntityTypeInfo> matching = types.known(type -> type.entityType().equals(entityType));
+        if (matching.size() > 1) {
+            throw new IllegalStateException(
+                    "Cannot query the slices of " + entityType + ": the entity types "
+                            + matching.stream().map(type -> type.key().name()).toList()
+                            + " all use this name in their persistence ids. Give each its own name in PersistenceId.of, or query by tag.");
+        }
+        return matching.stream()
                 .findFirst()
                 .or(() -> types.known(type -> type.key().name().equals(entityType)).stream()
-                        .findFirst())
-                .or(() -> types.known(type -> type.entityType().equals(entityType)).stream()
                         .findFirst())
                 .orElseGet(() -> EntityTypes.withDefaults(entityType));
     }

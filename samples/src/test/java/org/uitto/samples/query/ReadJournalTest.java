@@ -227,6 +227,24 @@ class ReadJournalTest {
 
     @Test
     @Tag("thorough")
+    void refusesAQueryBySlicesForANameThatTwoTypesShare() throws Exception {
+        start("");
+        for (String name : List.of("Cold", "Hot")) {
+            ClusterSharding.get(system)
+                    .init(Entity.of(
+                            EntityTypeKey.create(Submit.class, name),
+                            context -> new Meter(PersistenceId.of("H2O", name + context.getEntityId()))));
+        }
+
+        String message = String.valueOf(
+                assertThrows(Exception.class, () -> all(journal.currentEventsBySlices("H2O", 0, 1023, START)))
+                        .getMessage());
+
+        assertTrue(message.contains("the entity types [Cold, Hot] all use this name"), message);
+    }
+
+    @Test
+    @Tag("thorough")
     void findsEntitiesWhoseFactoryConvertsTheIdEvenIfTheirTypeIsConfigured() throws Exception {
         start("uitto.query.entity-types = [" + WATER.name() + "]");
         ClusterSharding.get(system)

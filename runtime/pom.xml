@@ -186,7 +186,7 @@
           </sourceFileIncludes>
           <sourceFileExcludes>
             <exclude>org/uitto/backup/BackupCluster.java</exclude>
-            <exclude>org/uitto/replicated/Engine.java</exclude>
+            <exclude>org/uitto/replicated/ImplementationLoader.java</exclude>
             <exclude>org/uitto/replicated/Inside.java</exclude>
             <exclude>org/uitto/replicated/NumberedEvent.java</exclude>
             <exclude>org/uitto/replicated/Proxy*.java</exclude>

@@ -14,7 +14,7 @@ import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.RoundTripRules;
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -40,7 +40,7 @@ public final class SerializerBindings {
         this.system = system;
         this.table = table;
         this.prefersBindings = system.settings().config().getBoolean("uitto.kryo.prefer-bindings");
-        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
+        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
     }
 
     /** Returns whether a binding overrides a Kryo id. Nodes that differ in this compute different checksums. */

@@ -19,7 +19,7 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
 
     /** Called by Pekko to create the mailbox type. */
     public ProxyMailbox(ActorSystem.Settings settings, Config config) {
-        this.delegate = Engine.get().proxyMailbox(settings, config);
+        this.delegate = ImplementationLoader.get().proxyMailbox(settings, config);
     }
 
     @Override

@@ -25,8 +25,8 @@ public final class Rehearsal<Command, Event, State> {
     private final @Nullable BiFunction<String, Object, Object> roundTrip;
 
     private Rehearsal(ReplicatedBehavior<Command, Event, State> own, @Nullable ActorSystem<?> system) {
-        this.roundTrip = system == null ? null : Engine.get().roundTrip(own, system);
-        this.behavior = Engine.get().guard(own, system);
+        this.roundTrip = system == null ? null : ImplementationLoader.get().roundTrip(own, system);
+        this.behavior = ImplementationLoader.get().guard(own, system);
         this.emptyState = behavior.emptyState();
         this.commandHandler = behavior.commandHandler();
         this.eventHandler = behavior.eventHandler();

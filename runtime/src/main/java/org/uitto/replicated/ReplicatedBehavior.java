@@ -84,6 +84,6 @@ public abstract class ReplicatedBehavior<Command, Event, State> extends Behavior
             collector.collect(this);
             return Behaviors.ignore();
         }
-        return Engine.get().spawned(this, context);
+        return ImplementationLoader.get().spawned(this, context);
     }
 }

@@ -32,6 +32,6 @@ public final class ReplicatedFlow {
      */
     public static <In, Command, Reply> Flow<In, Reply, NotUsed> ask(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {
-        return Engine.get().commandFlow(actor, inFlight, timeout, command);
+        return ImplementationLoader.get().commandFlow(actor, inFlight, timeout, command);
     }
 }

@@ -12,6 +12,6 @@ import org.uitto.kryo.KryoRegistrations;
 public final class ReplicatedRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
-        Engine.get().registrar().register(registrations);
+        ImplementationLoader.get().registrar().register(registrations);
     }
 }

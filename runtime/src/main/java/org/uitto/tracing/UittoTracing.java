@@ -39,22 +39,22 @@ public final class UittoTracing implements AutoCloseable {
             return new UittoTracing(operations.follow(new OpenTelemetryTracer(tracer, times, entry -> {})));
         }
         NodeId self = raft.node().get();
-        ActorRef<Object> nodes = TracedEntryAnnouncer.of(system);
+        ActorRef<Object> nodes = TraceContextPropagator.of(system);
         Runnable removeTracer = operations.follow(new OpenTelemetryTracer(tracer, times, nodes::tell));
         Runnable unsubscribe = operations.tapProgress(times);
-        nodes.tell(new TracedEntryAnnouncer.Start(
+        nodes.tell(new TraceContextPropagator.Start(
                 members(system, operations), times, new DiskWriteSpans(tracer, self, times)));
         return new UittoTracing(() -> {
             removeTracer.run();
             unsubscribe.run();
-            nodes.tell(TracedEntryAnnouncer.Stop.INSTANCE);
+            nodes.tell(TraceContextPropagator.Stop.INSTANCE);
         });
     }
 
     private static List<ActorSelection> members(ActorSystem<?> system, Operations operations) {
         String named = system.settings().config().getString("uitto.system-name");
         return operations.contacts().stream()
-                .map(contact -> TracedEntryAnnouncer.at(contact, system, named.isEmpty() ? system.name() : named))
+                .map(contact -> TraceContextPropagator.at(contact, system, named.isEmpty() ? system.name() : named))
                 .toList();
     }
 

@@ -27,7 +27,7 @@ final class SourceJournal {
     private final String plugin;
     private final ReadJournal queries;
     private final boolean isEmbedded;
-    private final @Nullable WriteJournal replays;
+    private final @Nullable SourceJournalReplayer replays;
 
     /** @throws ConfigurationException if {@code plugin} is not a read journal, or cannot do what {@code plan} needs */
     SourceJournal(ActorSystem<?> system, String plugin, ImportPlan plan) {
@@ -48,7 +48,7 @@ final class SourceJournal {
         this.replays = Optional.ofNullable(plan.writeJournal)
                 .or(() -> embedded)
                 .or(() -> JdbcTables.writePluginOf(config, plugin))
-                .map(write -> new WriteJournal(system, write))
+                .map(write -> new SourceJournalReplayer(system, write))
                 .orElse(null);
         if (!(queries instanceof CurrentPersistenceIdsQuery) && plan.entityIds == null) {
             throw new ConfigurationException(

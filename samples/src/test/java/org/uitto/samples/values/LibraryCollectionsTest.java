@@ -68,7 +68,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.internal.CanonicalForm;
-import org.uitto.kryo.internal.RoundTripRules;
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.ThirdPartyCollectionType;
 import scala.collection.IterableOnce;
 import scala.jdk.javaapi.CollectionConverters;
@@ -160,7 +160,7 @@ final class LibraryCollectionsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3, 40, 3_000})
     void everyCollectionIsReadBackAtAnyLengthWithOrWithoutARegistration(int length) throws Exception {
-        RoundTripRules rules = new RoundTripRules(type -> false, false, Set.of());
+        RoundTripComparisonRules rules = new RoundTripComparisonRules(type -> false, false, Set.of());
         for (Object value : values(length)) {
             Bean bean = new Bean();
             bean.value = value;

@@ -18,7 +18,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.RoundTripCandidateFinder;
-import org.uitto.kryo.internal.RoundTripRules;
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.ValueSize;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
@@ -91,7 +91,7 @@ public final class RoundTripCheck {
         this.sites = new RoundTripCandidateFinder(
                 type -> kryo.hasCustomSerializer(type) || ProtobufMessages.includes(type),
                 kryo.limits().maxDepth());
-        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
+        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
         this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
     }
 
@@ -197,13 +197,13 @@ public final class RoundTripCheck {
     }
 
     /** Jackson maps fields, like Kryo. Nothing is known of how any other serializer treats the fields of a class. */
-    private RoundTripRules rules(@Nullable Serializer serializer) {
+    private RoundTripComparisonRules rules(@Nullable Serializer serializer) {
         if (serializer == null || serializer instanceof KryoSerializer) {
-            return new RoundTripRules(kryo::hasCustomSerializer, false, unchecked);
+            return new RoundTripComparisonRules(kryo::hasCustomSerializer, false, unchecked);
         }
         boolean isJackson =
                 serializer.getClass().getName().toLowerCase(Locale.ROOT).contains("jackson");
-        return new RoundTripRules(type -> !isJackson || ProtobufMessages.includes(type), true, unchecked);
+        return new RoundTripComparisonRules(type -> !isJackson || ProtobufMessages.includes(type), true, unchecked);
     }
 
     private String subject(Object value) {

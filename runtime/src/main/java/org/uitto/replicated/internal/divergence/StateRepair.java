@@ -170,10 +170,12 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
             failures++;
             notBeforeNanos =
                     check.budget().nowNanos() + Duration.ofSeconds(waitSeconds).toNanos();
-            message += "It was just replaced by the majority's and has diverged again; the next repair is in "
-                    + waitSeconds + " s. It serves no reads until then." + CAUSE;
+            message +=
+                    "The replica had just copied the state of the majority and has diverged again. The next repair is in "
+                            + waitSeconds + " s, and the replica serves no reads until then." + CAUSE;
         } else {
-            message += "It is being replaced by the majority's, and serves no reads until then; no action is needed.";
+            message +=
+                    "The replica is copying the state of the majority, and serves no reads until then; no action is needed.";
         }
         error = Optional.of(message);
         context.getLog().error("{} on node {}: {}", check.group(), self.node(), message);

@@ -65,7 +65,9 @@ final class ProxyLineageSelector {
         refusal = "The leader at " + info.contact().orElseThrow().replaceFirst("~.*", "") + " is in history "
                 + other.currentId() + ", which is "
                 + (other.lastSharedIndex(lineage).isPresent() ? "older than" : "unrelated to") + " history "
-                + lineage.currentId() + " that this actor system has used. Stop that node if it is left over from"
+                + lineage.currentId()
+                + " that this actor system has used. A group starts a new history when it is restored, recovered or recreated."
+                + " Stop that node if it is left over from"
                 + " another cluster; restart this actor system if the group was replaced on purpose";
         boolean isNew = refusedId != other.currentId();
         refusedId = other.currentId();

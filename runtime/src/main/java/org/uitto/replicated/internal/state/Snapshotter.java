@@ -133,11 +133,11 @@ public final class Snapshotter {
             if (!applied.skipped().isEmpty()) {
                 context.getLog()
                         .error(
-                                "The log has grown to {} bytes while this node's classes cannot represent {}. Taking a snapshot"
-                                        + " without that data: after updating this node, delete its data so that it gets the complete"
+                                "Snapshots were postponed because this node runs older application classes, which lack {}. The log has reached {} bytes, so it takes a snapshot"
+                                        + " without that data. After updating this node, delete its data so that it gets the complete"
                                         + " state from its peers.",
-                                bytesSinceSnapshot,
-                                applied.skipped());
+                                applied.skipped(),
+                                bytesSinceSnapshot);
             }
             take();
         }

@@ -35,7 +35,7 @@ public final class BenchCommand implements Callable<Integer> {
         @Option(
                 names = "--groups",
                 paramLabel = "COUNT",
-                description = "Measures instead the cost of COUNT groups: when idle, when a node restarts, and under"
+                description = "Measures the cost of COUNT groups: when idle, when a node restarts, and under"
                         + " load. Each step lasts --seconds.")
         private int groups;
 
@@ -43,36 +43,35 @@ public final class BenchCommand implements Callable<Integer> {
                 names = "--entities",
                 paramLabel = "COUNT",
                 description =
-                        "Measures instead the throughput and resource use of COUNT entities of 100 bytes with 256 writes in flight,"
-                                + " compared with one replicated actor; then, for a third of --seconds, with 16 in flight.")
+                        "Measures the throughput and resource use of COUNT entities of 100 bytes beside one replicated actor, with 256 writes"
+                                + " in flight. A shorter second phase measures the latency of entities with 16 in flight.")
         private int entities;
 
         @Option(
                 names = "--metrics",
                 paramLabel = "GROUPS",
                 description =
-                        "Measures instead the overhead of metrics for GROUPS groups: the loss of write throughput, in eight rounds of"
+                        "Measures the overhead of metrics for GROUPS groups: the loss of write throughput, in eight rounds of"
                                 + " twice --seconds, and the duration of a scrape.")
         private int metrics;
 
         @Option(
                 names = "--overload",
                 paramLabel = "SECONDS",
-                description =
-                        "Measures instead the behavior under overload: sends writes at twice the capacity for SECONDS.")
+                description = "Measures the behavior under overload: sends writes at twice the capacity for SECONDS.")
         private int overload;
 
         @Option(
                 names = "--state",
                 paramLabel = "MIB",
                 description =
-                        "Measures instead the latency of small writes while nodes snapshot a state of this size, and while a"
+                        "Measures the latency of small writes while nodes snapshot a state of this size, and while a"
                                 + " follower installs a snapshot; --in-flight sets the number of writes in flight.")
         private int state;
 
         @Option(
                 names = "--lone",
-                description = "Measures instead the latency of a single command in flight, compared with two bare round"
+                description = "Measures the latency of a single command in flight, compared with two bare round"
                         + " trips and an fsync, in three rounds of --seconds each.")
         private boolean lone;
     }

@@ -27,7 +27,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
  * Replays events from the plugin that wrote them, as a recovering actor does. Unlike a query, a replay shows the manifests that a typed
  * event adapter needs. A replay has no backpressure, so events are requested in pages.
  */
-final class WriteJournal {
+final class SourceJournalReplayer {
     private static final int PAGE_EVENTS = 400;
 
     /** The position after the last page. */
@@ -38,7 +38,7 @@ final class WriteJournal {
     private final boolean hasClassicAdapters;
 
     /** @throws org.apache.pekko.ConfigurationException if {@code plugin} is not a journal plugin */
-    WriteJournal(ActorSystem<?> system, String plugin) {
+    SourceJournalReplayer(ActorSystem<?> system, String plugin) {
         Config config = system.settings().config();
         this.system = system;
         this.journal = SourcePlugins.start(

@@ -20,17 +20,17 @@ import org.uitto.kryo.KryoRegistrar;
  * implementation is loaded by name, which keeps the dependency one-way.
  */
 @InternalApi
-public abstract class Engine {
-    private static @Nullable Engine instance;
+public abstract class ImplementationLoader {
+    private static @Nullable ImplementationLoader instance;
 
     /** Called by the implementation. */
-    protected Engine() {}
+    protected ImplementationLoader() {}
 
-    static synchronized Engine get() {
+    static synchronized ImplementationLoader get() {
         if (instance == null) {
             try {
-                instance = Class.forName("org.uitto.replicated.internal.DefaultEngine")
-                        .asSubclass(Engine.class)
+                instance = Class.forName("org.uitto.replicated.internal.DefaultImplementationLoader")
+                        .asSubclass(ImplementationLoader.class)
                         .getConstructor()
                         .newInstance();
             } catch (ReflectiveOperationException e) {

@@ -31,7 +31,7 @@ import org.uitto.kryo.internal.ValueDiff.Difference;
  * @param unchecked the classes and fields ({@code class.field}) that are accepted as they are
  */
 @SuppressWarnings("ReferenceEquality")
-public record RoundTripRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyField, Set<String> unchecked)
+public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean maySkipAnyField, Set<String> unchecked)
         implements ValueDiff.Rules {
     /** The setting that holds {@link #unchecked}. */
     public static final String SETTING = "uitto.kryo.skip-round-trip-check";

@@ -14,7 +14,7 @@ import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoRegistrar;
-import org.uitto.replicated.Engine;
+import org.uitto.replicated.ImplementationLoader;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
@@ -24,8 +24,8 @@ import org.uitto.replicated.internal.protocol.ReplicatedKryoRegistrar;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 
-/** The implementation of {@link Engine}, which loads it by name. */
-public final class DefaultEngine extends Engine {
+/** The implementation of {@link ImplementationLoader}, which loads it by name. */
+public final class DefaultImplementationLoader extends ImplementationLoader {
     @Override
     protected <In, Command, Reply> Flow<In, Reply, NotUsed> commandFlow(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {

@@ -28,7 +28,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
  * its own disk write. The actors exchange plain strings, and only with nodes where this actor exists: untraced nodes
  * and older versions receive nothing.
  */
-final class TracedEntryAnnouncer extends AbstractBehavior<Object> {
+final class TraceContextPropagator extends AbstractBehavior<Object> {
     /**
      * Activates the actor.
      *
@@ -75,7 +75,7 @@ final class TracedEntryAnnouncer extends AbstractBehavior<Object> {
     private StringBuilder announcements = new StringBuilder();
     private boolean flushScheduled;
 
-    private TracedEntryAnnouncer(ActorContext<Object> context, TimerScheduler<Object> timers, Start start) {
+    private TraceContextPropagator(ActorContext<Object> context, TimerScheduler<Object> timers, Start start) {
         super(context);
         this.timers = timers;
         this.members = start.members();
@@ -102,7 +102,7 @@ final class TracedEntryAnnouncer extends AbstractBehavior<Object> {
                 .onMessage(
                         Start.class,
                         start -> Behaviors.setup(context ->
-                                Behaviors.withTimers(timers -> new TracedEntryAnnouncer(context, timers, start))))
+                                Behaviors.withTimers(timers -> new TraceContextPropagator(context, timers, start))))
                 .onAnyMessage(ignored -> Behaviors.same())
                 .build();
     }

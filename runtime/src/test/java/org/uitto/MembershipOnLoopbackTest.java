@@ -194,7 +194,7 @@ class MembershipOnLoopbackTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("long")
     void nonMembersFindTheGroupAfterAllContactPointsAreReplaced() throws Exception {
         List<String> coming = List.of("d", "e", "f");
         coming.forEach(this::startNode);

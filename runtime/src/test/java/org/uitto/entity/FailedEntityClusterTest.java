@@ -218,7 +218,7 @@ class FailedEntityClusterTest {
         assertEquals("upgraded", show("other"));
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void nodesWithDifferentCodeAgreeOnceItIsFixed() throws Exception {
         cluster = clusterOf("a", "b", "c");

@@ -55,6 +55,7 @@ class ChaosCommandTest {
         assertTrue(!page.contains("{faults}") && !page.contains("{timeline}"), page);
     }
 
+    @Tag("long")
     @Test
     void passesAllChecksWithEtcdClients() throws IOException {
         CommandRun run =

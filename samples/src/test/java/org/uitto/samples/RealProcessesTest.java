@@ -62,7 +62,7 @@ class RealProcessesTest {
         }
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void keepsTheKeysWhenAllNodesAreKilled() throws IOException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.KV)) {

@@ -160,6 +160,7 @@ class TlsTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aNodeWithACertificateFromAnotherCaCannotJoin() throws IOException, InterruptedException {
         Path ours = certificates("ours", "a", "b", "c", "client");

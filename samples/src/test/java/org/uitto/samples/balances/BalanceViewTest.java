@@ -52,7 +52,7 @@ import org.uitto.samples.journals.PostgresqlServer;
 import org.uitto.tools.commandline.ActorSystems;
 
 /** The view in a real PostgreSQL has every event exactly once, while leaders and the projection process are killed. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class BalanceViewTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

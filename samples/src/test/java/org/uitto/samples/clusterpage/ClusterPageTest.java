@@ -197,7 +197,7 @@ class ClusterPageTest {
         assertNotNull(listener.end.orTimeout(60, TimeUnit.SECONDS).join());
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void dropsBrowsersThatNeverRead() throws Exception {
         ActorSystem<Void> node = Objects.requireNonNull(system);

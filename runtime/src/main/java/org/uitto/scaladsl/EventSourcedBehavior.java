@@ -32,7 +32,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * {@code apply}, because Scala 3.3 does not see the parameter names of a generic Java method.
  */
 public class EventSourcedBehavior<Command, Event, State>
-        extends org.uitto.replicated.EventSourcedBehavior<Command, Event, State> {
+        extends org.uitto.replicated.EventSourcedBehavior<Command, Event, State> implements Inside.OptionalTagger {
     private final State emptyState;
     private final Function2<State, Command, ? extends Effect<Event, State>> commandHandler;
     private final Function2<State, Event, State> eventHandler;
@@ -98,7 +98,8 @@ public class EventSourcedBehavior<Command, Event, State>
             return behavior.lastSequenceNumber();
         }
         throw new IllegalStateException(
-                "There is no sequence number here. Call lastSequenceNumber in a handler or a side effect of an entity, with the context of its Behaviors.setup.");
+                "lastSequenceNumber was called outside of a running entity. Call it in a handler or a side"
+                        + " effect of an entity, with the context of its Behaviors.setup.");
     }
 
     /** Sets the function that returns the tags of an event; see {@link #tagsFor}. */
@@ -185,6 +186,11 @@ public class EventSourcedBehavior<Command, Event, State>
     @Override
     public final SnapshotAdapter<State> snapshotAdapter() {
         return snapshotAdapter == null ? super.snapshotAdapter() : snapshotAdapter;
+    }
+
+    @Override
+    public final boolean hasTagger() {
+        return tagger != null;
     }
 
     @Override

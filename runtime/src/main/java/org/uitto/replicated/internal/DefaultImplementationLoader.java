@@ -14,18 +14,18 @@ import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoRegistrar;
-import org.uitto.replicated.Engine;
+import org.uitto.replicated.ImplementationLoader;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
-import org.uitto.replicated.internal.protocol.ReplicatedRegistrar;
+import org.uitto.replicated.internal.protocol.ReplicatedKryoRegistrar;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 
-/** The implementation of {@link Engine}, which loads it by name. */
-public final class DefaultEngine extends Engine {
+/** The implementation of {@link ImplementationLoader}, which loads it by name. */
+public final class DefaultImplementationLoader extends ImplementationLoader {
     @Override
     protected <In, Command, Reply> Flow<In, Reply, NotUsed> commandFlow(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {
@@ -75,6 +75,6 @@ public final class DefaultEngine extends Engine {
 
     @Override
     protected KryoRegistrar registrar() {
-        return new ReplicatedRegistrar();
+        return new ReplicatedKryoRegistrar();
     }
 }

@@ -54,10 +54,13 @@ final class CartLoad implements AutoCloseable {
         sentQuantity.addAndGet(quantity);
         carts.get(number % CARTS)
                 .<Cart.Summary>askWithStatus(replyTo -> new Cart.AddItem(item, quantity, replyTo), TIMEOUT)
-                .whenComplete((summary, failure) -> {
-                    acknowledgedQuantity.addAndGet(failure == null ? quantity : 0);
-                    inFlight.release();
-                });
+                // Without an executor, Pekko's stage starts a thread for each callback on a machine with two cores.
+                .whenCompleteAsync(
+                        (summary, failure) -> {
+                            acknowledgedQuantity.addAndGet(failure == null ? quantity : 0);
+                            inFlight.release();
+                        },
+                        Runnable::run);
     }
 
     /**

@@ -53,6 +53,7 @@ final class HeldReplies {
     private record HeldMessage(ActorRef<Object> target, Object message) {}
 
     /** The function of the step that delivers a message which a handler has sent. */
+    @SuppressWarnings("overloads") // Neither andThen is called.
     private record Delivery<State>(HeldMessage held) implements Function<State, Object>, Consumer<State> {
         @Override
         public Object apply(State state) {

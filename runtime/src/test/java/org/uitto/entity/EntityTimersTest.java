@@ -21,6 +21,7 @@ import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.TestKitReport;
 
 /** Tests entity timers on simulated groups, whose clocks start in 1970. */
+@Tag("thorough")
 class EntityTimersTest {
     private static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> glasses() {
         return ReplicatedTestKit.in("glasses", system -> Sandglass.entity().hostBehavior(system))

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the simulator on the toy protocol: the correct version passes, and the bug in the faulty one is found. */
+@Tag("thorough")
 class ElectionToyTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 

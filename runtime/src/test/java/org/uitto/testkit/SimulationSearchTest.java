@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.testkit.SimulationSearch.Plan;
 import org.uitto.testkit.SimulationSearch.Result;
 
 /** Tests running many seeds in parallel. */
+@Tag("thorough")
 class SimulationSearchTest {
     private static final Duration LONG = Duration.ofHours(1);
 

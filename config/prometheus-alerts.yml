@@ -136,7 +136,7 @@ groups:
           summary: The clock of node {{ $labels.node }} differs from its peers' clocks by more than 1 s.
 
       - alert: UittoCertificateEnds
-        expr: uitto_node_certificate_end_seconds - time() < 14 * 86400
+        expr: uitto_node_certificate_end_seconds - time() < 14 * 86400 or uitto_service_certificate_end_seconds - time() < 14 * 86400
         labels: { severity: warning }
         annotations:
-          summary: The certificate of node {{ $labels.node }} expires within 14 days.
+          summary: The {{ with $labels.service }}{{ . }} {{ end }}certificate of node {{ $labels.node }} expires within 14 days.

@@ -11,12 +11,21 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.ClientCertificates;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Client authentication with mutual TLS. */
 @Timeout(120)
@@ -32,7 +42,10 @@ import org.uitto.laboratory.cluster.ClientCertificates;
 @SuppressWarnings("NullAway.Init") // Set before the first test.
 class ClientTlsTest {
     private static final ByteSequence KEY = ByteSequence.from("colour", UTF_8);
+    private static final Pattern EXPIRY = Pattern.compile(
+            "uitto_service_certificate_end_seconds\\{cluster=\"[^\"]*\",node=\"default\",service=\"etcd\"} (\\S+)");
 
+    private final String web = "127.0.0.1:" + LoopbackPorts.one();
     private Path folder;
     private ClientCertificates certificates;
     private EmbeddedEtcd etcd;
@@ -42,6 +55,7 @@ class ClientTlsTest {
         folder = temporary;
         certificates = ClientCertificates.make(folder);
         var tls = ConfigFactory.parseString("uitto-etcd.auth { client-cert-auth = on, bcrypt-cost = 4 }")
+                .withFallback(ConfigFactory.parseMap(Map.of("uitto-web.addresses.default", web)))
                 .withFallback(ConfigFactory.parseMap(certificates.settings("uitto-etcd")));
         etcd = EmbeddedEtcd.start(
                 tls.withFallback(EmbeddedEtcd.single(folder.resolve("data"))), EmbeddedEtcd.LOOPBACK, 0);
@@ -114,10 +128,11 @@ class ClientTlsTest {
 
     @Test
     void presentsARenewedCertificateWithAPkcs1KeyWithoutARestart() throws Exception {
+        assertEquals(expiryOfServerCertificate(), expiryMetric());
         Process openssl = new ProcessBuilder("sh", "-ec", """
                 openssl genrsa -traditional -out new.key 2048
                 openssl req -new -key new.key -subj /CN=renewed |
-                    openssl x509 -req -CA ca.crt -CAkey ca.key -extfile names -out new.crt -days 2
+                    openssl x509 -req -CA ca.crt -CAkey ca.key -extfile names -out new.crt -days 3
                 mv new.key server.key
                 mv new.crt server.crt
                 """)
@@ -134,6 +149,33 @@ class ClientTlsTest {
                 .getName()
                 .equals("CN=renewed")) {
             Thread.sleep(100);
+        }
+
+        assertEquals(expiryOfServerCertificate(), expiryMetric());
+    }
+
+    private long expiryOfServerCertificate() throws IOException, CertificateException {
+        try (InputStream file = Files.newInputStream(folder.resolve("server.crt"))) {
+            var certificate =
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file);
+            return certificate.getNotAfter().toInstant().getEpochSecond();
+        }
+    }
+
+    private long expiryMetric() throws IOException, InterruptedException {
+        HttpRequest scrape =
+                HttpRequest.newBuilder(URI.create("http://" + web + "/metrics")).build();
+        while (true) {
+            try {
+                String metrics = HttpClient.newHttpClient()
+                        .send(scrape, HttpResponse.BodyHandlers.ofString())
+                        .body();
+                Matcher sample = EXPIRY.matcher(metrics);
+                assertTrue(sample.find(), metrics);
+                return (long) Double.parseDouble(sample.group(1));
+            } catch (ConnectException e) {
+                Thread.sleep(50); // The node may be ready before its web server listens.
+            }
         }
     }
 

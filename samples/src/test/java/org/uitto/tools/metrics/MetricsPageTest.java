@@ -62,6 +62,9 @@ class MetricsPageTest {
     /** Present only with TLS. */
     private static final String CERTIFICATE = "uitto_node_certificate_end_seconds";
 
+    /** Present only if a service's port uses TLS; the etcd service's ClientTlsTest checks it. */
+    private static final String SERVICE_CERTIFICATE = "uitto_service_certificate_end_seconds";
+
     /** Present only while an entity has failed; EntityFailureTest checks it. */
     private static final String FAILED_ENTITY = "uitto_entity_failed";
 
@@ -170,6 +173,7 @@ class MetricsPageTest {
     void theServedMetersMatchTheDocumentation() throws IOException {
         Map<String, Set<String>> documented = documented();
         assertEquals(Set.of("cluster", "node"), documented.remove(CERTIFICATE));
+        assertEquals(Set.of("cluster", "node", "service"), documented.remove(SERVICE_CERTIFICATE));
         assertEquals(Set.of("cluster", "node", "group", "entity", "event"), documented.remove(FAILED_ENTITY));
 
         await(() -> served().keySet().containsAll(documented.keySet()), "all of " + documented.keySet());

@@ -6,6 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.extractHost;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.metrics.UittoMetrics;
+import org.uitto.tools.tls.ServiceCertificates;
 import org.uitto.tools.web.WebAddress;
 
 /**
@@ -88,6 +90,21 @@ public final class MetricsRoute {
         return registry;
     }
 
+    /** Runs for each scrape, because a service may start after the first. Registering a gauge again has no effect. */
+    private void registerCertificates(PrometheusMeterRegistry meters) {
+        ServiceCertificates.of(system)
+                .expiries()
+                .forEach((service, expiry) -> Gauge.builder(
+                                "uitto.service.certificate.end",
+                                () -> expiry.get().getEpochSecond())
+                        .baseUnit("seconds")
+                        .description("Expiry time of the certificate of a service's client port, in seconds since 1970")
+                        .tag("cluster", system.settings().config().getString("uitto.cluster"))
+                        .tag("node", system.settings().config().getString("uitto.node"))
+                        .tag("service", service)
+                        .register(meters));
+    }
+
     private void awaitGroups(PrometheusMeterRegistry first) {
         int count = Math.min(
                 Raft.get(system).groups().size(), system.settings().config().getInt("uitto.metrics.max-groups"));
@@ -118,6 +135,7 @@ public final class MetricsRoute {
     private HttpResponse scrape() {
         ByteArrayOutputStream text = new ByteArrayOutputStream(1 << 16);
         try {
+            registerCertificates(meters());
             meters().scrape(text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -31,9 +31,6 @@ record PemFile(String setting, String path, String text) {
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END ", Pattern.DOTALL);
 
     static PemFile read(String setting, String path) {
-        if (path.isEmpty()) {
-            throw new SettingsRefused(setting + " is not set. TLS needs both cert-file and key-file.");
-        }
         try {
             return new PemFile(setting, path, Files.readString(Path.of(path), ISO_8859_1));
         } catch (NoSuchFileException e) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -74,18 +75,25 @@ public final class ServerTls<C> {
      */
     public static <C> Optional<ServerTls<C>> of(Config all, String root, ContextFactory<C> factory) {
         Config settings = all.getConfig(root);
-        String paths = settings.getString("cert-file")
-                + settings.getString("key-file")
-                + settings.getString("trusted-ca-file");
-        return paths.isEmpty() ? Optional.empty() : Optional.of(new ServerTls<>(settings, root, factory));
+        Optional<String> given = Stream.of("cert-file", "key-file", "trusted-ca-file")
+                .filter(name -> !settings.getString(name).isEmpty())
+                .findFirst();
+        for (String required : List.of("cert-file", "key-file")) {
+            if (given.isPresent() && settings.getString(required).isEmpty()) {
+                throw new SettingsRefused(root + "." + given.get() + " is set, but " + root + "." + required
+                        + " is not. TLS needs both cert-file and key-file.");
+            }
+        }
+        return given.map(name -> new ServerTls<>(settings, root, factory));
     }
 
     /**
      * Checks the files every minute until {@code system} terminates, so that an expiring certificate or an unusable file
-     * is logged even if no client connects.
+     * is logged even if no client connects. Adds the certificate to the {@link ServiceCertificates}.
      */
     public void watch(ActorSystem<?> system) {
         context();
+        ServiceCertificates.of(system).add(root.replaceAll("^uitto-|\\.tls$", ""), this::expiry);
         system.scheduler()
                 .scheduleWithFixedDelay(
                         RELOAD_INTERVAL,
@@ -103,6 +111,10 @@ public final class ServerTls<C> {
             warnOfExpiry();
         }
         return loaded.context();
+    }
+
+    private synchronized Instant expiry() {
+        return loaded.own().getNotAfter().toInstant();
     }
 
     private void reloadIfChanged() {
@@ -125,8 +137,7 @@ public final class ServerTls<C> {
     /** The text of the warning changes once a day, and so it is logged once a day. */
     private void warnOfExpiry() {
         String subject = "The certificate " + loaded.files().certificate() + " (" + root + ".cert-file)";
-        String warning = Expiry.notice(subject, loaded.own().getNotAfter().toInstant(), Instant.now())
-                .orElse("");
+        String warning = Expiry.notice(subject, expiry(), Instant.now()).orElse("");
         if (!warning.isEmpty() && !warning.equals(lastExpiryWarning)) {
             LOG.warn("{}", warning);
         }

@@ -7,6 +7,7 @@ import com.ibm.etcd.api.AuthUserGetRequest;
 import com.ibm.etcd.api.LeaseLeasesRequest;
 import com.ibm.etcd.api.LeaseTimeToLiveRequest;
 import com.ibm.etcd.api.LockRequest;
+import com.ibm.etcd.api.MoveLeaderRequest;
 import com.ibm.etcd.api.RangeRequest;
 import com.ibm.etcd.api.TxnRequest;
 import io.etcd.jetcd.api.CampaignRequest;
@@ -14,6 +15,7 @@ import io.etcd.jetcd.api.LeaderRequest;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.uitto.samples.etcd.auth.Access;
 import org.uitto.samples.etcd.auth.Credentials;
 
@@ -35,7 +37,7 @@ final class AccessRules {
             "Resign",
             "Watch");
 
-    /** The methods that return only data, apart from {@code Txn}. */
+    /** The methods that change nothing, apart from {@code Txn}. */
     private static final Set<String> READS = Set.of(
             "Range",
             "LeaseTimeToLive",
@@ -43,6 +45,8 @@ final class AccessRules {
             "Leader",
             "Observe",
             "Snapshot",
+            "Alarm",
+            "Defragment",
             "Hash",
             "HashKV",
             "AuthStatus",
@@ -66,6 +70,14 @@ final class AccessRules {
         return request instanceof TxnRequest txn
                 ? KvService.isReadOnly(txn)
                 : READS.contains(String.valueOf(method.getBareMethodName()));
+    }
+
+    /**
+     * Returns whether a lagging replica must not permit a request: it changes the cluster, and nothing checks it again. A node that has
+     * just started does not even know that authentication is enabled.
+     */
+    static boolean needsCurrentState(@Nullable Object request) {
+        return request instanceof MoveLeaderRequest;
     }
 
     /** Checks a request on the node that received it. A request without a rule needs the root role. */

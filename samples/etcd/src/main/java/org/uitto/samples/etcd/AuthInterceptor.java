@@ -20,7 +20,8 @@ import org.uitto.samples.etcd.auth.Tokens;
  * Makes the credentials of a call {@linkplain Credentials#current current}, and applies the {@link AccessRules} to its request.
  *
  * <p>The local replica may lag. A request that it denies is therefore checked again after a linearizable read, and a read that it permits
- * is checked again before each response, when the replica is at least as recent as the data in the response.
+ * is checked again before each response, when the replica is at least as recent as the data in the response. A change that the store
+ * does not check, such as a leadership transfer, is always checked after a linearizable read.
  */
 final class AuthInterceptor implements ServerInterceptor {
     private final EtcdNode node;
@@ -129,7 +130,8 @@ final class AuthInterceptor implements ServerInterceptor {
 
             @Override
             public synchronized void onHalfClose() {
-                if (denialIn(node.local().latest()).isEmpty()) {
+                if (!AccessRules.needsCurrentState(request)
+                        && denialIn(node.local().latest()).isEmpty()) {
                     super.onHalfClose();
                 } else {
                     node.readLinearizable().whenCompleteAsync(this::checkAgain, Context.current()::run);

@@ -3,15 +3,15 @@ package org.uitto.samples.etcd;
 import io.etcd.jetcd.Client;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Writer;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
@@ -22,6 +22,7 @@ final class EtcdProcesses implements AutoCloseable {
 
     private final Map<String, Process> processes = new LinkedHashMap<>();
 
+    private final List<CompletableFuture<Void>> ready = new ArrayList<>();
     private final List<String> options;
 
     private EtcdProcesses(List<String> options) {
@@ -29,65 +30,67 @@ final class EtcdProcesses implements AutoCloseable {
     }
 
     /** @param options further arguments for each node */
-    static EtcdProcesses start(String... options) throws IOException {
+    static EtcdProcesses start(String... options) throws IOException, InterruptedException, ExecutionException {
         EtcdProcesses all = new EtcdProcesses(List.of(options));
-        for (String node : LocalCluster.NODES) {
-            all.start(node);
+        try {
+            for (String node : LocalCluster.NODES) {
+                all.start(node);
+            }
+            CompletableFuture<Void> ready = CompletableFuture.allOf(all.ready.toArray(CompletableFuture<?>[]::new));
+            all.ready.forEach(node -> node.exceptionally(failure -> {
+                ready.completeExceptionally(failure); // The others may wait for this node forever.
+                return null;
+            }));
+            ready.get();
+            return all;
+        } catch (IOException | InterruptedException | ExecutionException e) {
+            all.close();
+            throw e;
         }
-        for (Process process : all.processes.values()) {
-            awaitReady(process);
-        }
-        return all;
     }
 
     /** Starts a node, without waiting for it. */
     void start(String node) throws IOException {
-        processes.put(
-                node,
-                new ProcessBuilder(Stream.concat(
-                                        Stream.of(
-                                                System.getProperty("java.home") + "/bin/java",
-                                                "-XX:TieredStopAtLevel=1",
-                                                "-XX:+UseSerialGC",
-                                                "-Xmx256m",
-                                                "-cp",
-                                                LocalCluster.OWN_CLASS_PATH,
-                                                "org.uitto.samples.Main",
-                                                "etcd",
-                                                "--config",
-                                                cluster.configOf(node).toString()),
-                                        options.stream())
-                                .toList())
-                        .redirectErrorStream(true)
-                        .start());
+        List<String> command = new ArrayList<>(List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx256m",
+                "-cp",
+                LocalCluster.OWN_CLASS_PATH,
+                "org.uitto.samples.Main",
+                "etcd",
+                "--config",
+                cluster.configOf(node).toString()));
+        command.addAll(options);
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        processes.put(node, process);
+        ready.add(whenReady(process));
     }
 
-    private static void awaitReady(Process process) throws IOException {
-        StringBuilder output = new StringBuilder();
-        BufferedReader reader = process.inputReader(StandardCharsets.UTF_8);
-        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-            if (line.startsWith("etcd: ready at ")) {
-                drain(reader);
-                return;
-            }
-            output.append(line).append('\n');
-        }
-        throw new IOException("A node has exited: " + output);
-    }
-
-    /** Discards the output. A node would block once its output pipe is full. */
-    private static void drain(BufferedReader reader) {
-        Thread thread = new Thread(
+    /** Reads a node's output from the start, because the node would block on a full pipe while another one waits for it. */
+    private static CompletableFuture<Void> whenReady(Process process) {
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        Thread reader = new Thread(
                 () -> {
-                    try {
-                        reader.transferTo(Writer.nullWriter());
+                    StringBuilder output = new StringBuilder();
+                    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+                        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                            if (line.startsWith("etcd: ready at ")) {
+                                ready.complete(null);
+                            } else if (!ready.isDone()) {
+                                output.append(line).append('\n');
+                            }
+                        }
                     } catch (IOException e) {
-                        // The process has exited.
+                        // The process was killed.
                     }
+                    ready.completeExceptionally(new IOException("A node has exited: " + output));
                 },
                 "etcd-output");
-        thread.setDaemon(true);
-        thread.start();
+        reader.setDaemon(true);
+        reader.start();
+        return ready;
     }
 
     List<URI> endpoints() {

@@ -3,11 +3,11 @@ package org.uitto.samples.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,6 @@ import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +41,6 @@ class SameAsEtcdTest {
     private static final Pattern REVISION = Pattern.compile("\"revision\":\"([0-9]+)\"");
 
     private final ExecutorService pool = Executors.newSingleThreadExecutor();
-    private final HttpClient http = HttpClient.newHttpClient();
     private volatile String firstRevision = ""; // The same for both servers, since they get the same requests.
     private DebianEtcd etcd;
     private EmbeddedEtcd ours;
@@ -119,18 +117,23 @@ class SameAsEtcdTest {
     }
 
     /** Returns the status and the body, with server-specific values normalized. */
-    private String post(String endpoint, String line) throws IOException, InterruptedException {
+    private String post(String endpoint, String line) throws IOException {
         String request = line.replaceFirst("^[0-9]+: ", "");
         long maxLines = request.equals(line) ? Long.MAX_VALUE : Long.parseLong(line.substring(0, line.indexOf(':')));
         int space = request.indexOf(' ');
-        HttpResponse<Stream<String>> response = http.send(
-                HttpRequest.newBuilder(URI.create(endpoint + "/v3/" + request.substring(0, space)))
-                        .POST(HttpRequest.BodyPublishers.ofString(
-                                request.substring(space + 1).replace("$FIRST", firstRevision)))
-                        .build(),
-                HttpResponse.BodyHandlers.ofLines());
-        try (Stream<String> lines = response.body()) {
-            String body = lines.limit(maxLines).collect(Collectors.joining("\n"));
+        // Not HttpClient, which cannot parse the HTTP trailers that etcd sends with an error.
+        HttpURLConnection http = (HttpURLConnection) URI.create(endpoint + "/v3/" + request.substring(0, space))
+                .toURL()
+                .openConnection();
+        http.setDoOutput(true);
+        http.getOutputStream()
+                .write(request.substring(space + 1)
+                        .replace("$FIRST", firstRevision)
+                        .getBytes(StandardCharsets.UTF_8));
+        int status = http.getResponseCode();
+        try (BufferedReader response = new BufferedReader(new InputStreamReader(
+                status < 400 ? http.getInputStream() : http.getErrorStream(), StandardCharsets.UTF_8))) {
+            String body = response.lines().limit(maxLines).collect(Collectors.joining("\n"));
             Matcher revision = REVISION.matcher(body);
             if (firstRevision.isEmpty() && revision.find()) {
                 firstRevision = revision.group(1);
@@ -138,7 +141,7 @@ class SameAsEtcdTest {
             String comparable = body.replaceAll("\"(cluster_id|member_id|raft_term)\":\"[0-9]+\"", "\"$1\":\"N\"")
                     .replaceAll("\"ID\":\"[0-9]{15,}\"", "\"ID\":\"N\"")
                     .replaceAll("\"TTL\":\"(2[0-9]|30)\"", "\"TTL\":\"30\"");
-            return response.statusCode() + " " + comparable;
+            return status + " " + comparable;
         }
     }
 }

@@ -3,33 +3,41 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 missing=()
+
+# Installs the Debian packages that were added to "missing".
+install_missing() {
+  if [ ${#missing[@]} -gt 0 ]; then
+    apt-get update -q
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${missing[@]}"
+  fi
+  missing=()
+}
+
 command -v javac > /dev/null || missing+=(openjdk-17-jdk-headless)
 command -v mvn > /dev/null || missing+=(maven)
 command -v openssl > /dev/null || missing+=(openssl)
-# The tests of the log on PostgreSQL start a server of their own; without its programs they are skipped.
+# A test is skipped if one of the following programs is missing.
+# The PostgreSQL tests start their own server.
 compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || missing+=(postgresql)
-# The tests of the pages drive a real browser; without it they are skipped.
+# The tests of the web pages use a real browser.
 command -v chromium > /dev/null || missing+=(chromium)
 command -v chromedriver > /dev/null || missing+=(chromium-driver)
-# The tests of cut links put nodes into network namespaces; without the tools, or the right to use them, they are skipped.
+# The network partition tests run nodes in network namespaces, and also need the permission to create them.
 command -v ip > /dev/null || missing+=(iproute2)
 command -v iptables > /dev/null || missing+=(iptables)
-# The tests of the sample that speaks etcd's API ask both it and a real etcd; without these they are skipped.
+# The tests of the etcd service use etcd's clients, and compare the replies with those of a real etcd.
 command -v etcdctl > /dev/null || missing+=(etcd-client)
 command -v etcd > /dev/null || missing+=(etcd-server)
 command -v patroni > /dev/null || missing+=(patroni)
 /usr/bin/python3 -c 'import etcd3' 2> /dev/null || missing+=(python3-etcd3)
-# Those of the sample for Redis' clients have one from npm; without it they are skipped.
+# The tests of the Redis service use ioredis and BullMQ from npm.
 command -v npm > /dev/null || missing+=(npm)
-if [ ${#missing[@]} -gt 0 ]; then
-  apt-get update -q
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${missing[@]}"
-fi
+install_missing
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-npm install --silent --prefix "$work/npm" ioredis@6.2.0
+npm install --silent --prefix "$work/npm" ioredis@6.2.0 bullmq@6.7.12
 export NODE_PATH=$work/npm/node_modules
 
 status=0
@@ -46,7 +54,7 @@ build_release() {
   sed -i '/-Xplugin:ErrorProne/d' "$folder/pom.xml" # The release has passed these checks.
   MAVEN_OPTS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1' mvn -B -q -f "$folder/pom.xml" package \
     -Dmaven.test.skip -Dmaven.javadoc.skip -Dmaven.source.skip -Dspotless.check.skip ||
-    echo "Commit $1 can't be built."
+    echo "Commit $1 cannot be built."
   released_jars+=("-D$2=$folder/samples/target/uitto-samples.jar")
 }
 

@@ -2,6 +2,7 @@ package org.uitto.samples.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -40,6 +41,9 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Applications that depend on Lua scripts, unchanged, on three nodes whose leader is killed. They find the leader as Sentinel clients. */
@@ -272,6 +276,25 @@ class ApplicationsTest {
             } while (lock.isHeldByCurrentThread());
         } catch (RedisException e) {
             LockSupport.parkNanos(100_000_000); // The connection was lost in the failover.
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void slowScriptsCauseNoElection() {
+        try (Jedis client = client(leader())) {
+            String term = client.sentinelMasters().get(0).get("config-epoch");
+            List<Response<Object>> replies = new ArrayList<>();
+            try (Pipeline pipeline = client.pipelined()) {
+                replies.add(pipeline.eval("while true do end"));
+                for (int i = 0; i < 20; i++) {
+                    replies.add(pipeline.eval("redis.call('incr', 'slow') while true do end"));
+                }
+            }
+
+            replies.forEach(reply -> assertThrows(JedisDataException.class, reply::get));
+            assertFalse(client.exists("slow"));
+            assertEquals(term, client.sentinelMasters().get(0).get("config-epoch"));
         }
     }
 

@@ -32,6 +32,8 @@ public final class ExecutionContext {
      */
     public record Change(int number, boolean hasWaited, int database, List<Bytes> arguments) {}
 
+    private record Savepoint(Keyspace state, int database, int touchedCount, int changeCount) {}
+
     /** The commands that write only a stream's metadata and consumer groups, which {@code WATCH} ignores. */
     private static final Set<String> IGNORED_BY_WATCH = Set.of(
             "xreadgroup",
@@ -50,6 +52,7 @@ public final class ExecutionContext {
     private final long seed;
     private final Environment environment;
     private final List<Change> changes = new ArrayList<>();
+    private final BatchTimer timer = new BatchTimer();
     private List<DatabaseKey> touched = new ArrayList<>();
     private boolean isCleared;
     private Keyspace state;
@@ -79,7 +82,35 @@ public final class ExecutionContext {
      * and it must change the keyspace only through them. If it throws, their changes are undone.
      */
     public Reply run(List<Bytes> arguments) {
+        timer.releaseEventLoopIfSlow();
         return run(number, false, arguments);
+    }
+
+    /** Runs the commands of a transaction. If there is no time left for one of its scripts, none of them has an effect. */
+    public Reply runAll(List<List<Bytes>> transaction) {
+        Savepoint before = savepoint();
+        int refusals = timer.refusals();
+        List<Reply> replies = new ArrayList<>(transaction.size());
+        for (List<Bytes> arguments : transaction) {
+            Reply reply = run(arguments);
+            if (timer.refusals() != refusals && reply instanceof Reply.Error busy) {
+                rollBack(before);
+                return new Reply.Error("EXECABORT Transaction discarded because of: " + busy.text());
+            }
+            replies.add(reply);
+        }
+        return Reply.array(replies);
+    }
+
+    private Savepoint savepoint() {
+        return new Savepoint(state, database, touched.size(), changes.size());
+    }
+
+    private void rollBack(Savepoint to) {
+        state = to.state;
+        database = to.database;
+        touched.subList(to.touchedCount, touched.size()).clear();
+        changes.subList(to.changeCount, changes.size()).clear();
     }
 
     /** Retries a command that blocked in {@code inDatabase}. */
@@ -105,30 +136,24 @@ public final class ExecutionContext {
 
     private Reply run(int at, boolean hasWaited, List<Bytes> arguments) {
         number = at + 1;
-        Keyspace before = state;
-        int selected = database;
-        int touchedBefore = touched.size();
-        int changesBefore = changes.size();
+        Savepoint before = savepoint();
         runningCommands++;
         try {
             Command command = commands.of(arguments);
             CommandInvocation call = new CommandInvocation(this, command, hasWaited, arguments);
             Reply reply = command.body().run(call);
             if (number != at + 1) { // It ran nested commands.
-                database = selected;
+                database = before.database;
                 return reply;
             } else if (!(reply instanceof Reply.Waiting)) {
                 call.publishNotifications();
             }
-            if (state != before) {
-                changes.add(new Change(at, hasWaited, selected, arguments));
+            if (state != before.state) {
+                changes.add(new Change(at, hasWaited, before.database, arguments));
             }
             return reply;
         } catch (RuntimeException failure) { // The failure is the same on every replica, so none needs to stop.
-            state = before;
-            database = selected;
-            touched.subList(touchedBefore, touched.size()).clear();
-            changes.subList(changesBefore, changes.size()).clear();
+            rollBack(before);
             return failure instanceof RedisError refusal
                     ? refusal.reply()
                     : new Reply.Error("ERR internal error: " + failure);
@@ -144,6 +169,10 @@ public final class ExecutionContext {
 
     public CommandTable commands() {
         return commands;
+    }
+
+    public BatchTimer timer() {
+        return timer;
     }
 
     public Keyspace state() {

@@ -25,6 +25,8 @@ final class BatchExecution {
     /** The replies to another node must fit in one message, see {@code redis-node.conf}. */
     private static final long MAX_REMOTE_BYTES = 8 * 1024 * 1024;
 
+    private static final long MAX_REPEATED_SCRIPT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final RequestResult UNKNOWN_REQUEST = new RequestResult(null, RequestResult.NOT_QUEUED, null, 0);
 
     private final ExecutionContext context;
@@ -47,6 +49,14 @@ final class BatchExecution {
     /** Returns the replies to deliver after the commit, by request number. */
     Map<Long, Reply> served() {
         return served;
+    }
+
+    /**
+     * Returns whether the batch must be written to the log. Only then is a retry deduplicated, so slow scripts are logged even if they
+     * changed nothing: a proxy retries after 1 s, and would run them again.
+     */
+    boolean needsEvent() {
+        return !context.changes().isEmpty() || context.timer().scriptNanos() > MAX_REPEATED_SCRIPT_NANOS;
     }
 
     /** Returns whether the replies so far are too large for one message. */
@@ -120,7 +130,7 @@ final class BatchExecution {
                 return Reply.NULL_ARRAY;
             }
         }
-        return Reply.array(request.commands().stream().map(context::run).toList());
+        return context.runAll(request.commands());
     }
 
     /** Returns the versions of the keys, 8 bytes each. */

@@ -65,8 +65,10 @@ public final class CommandsExecuted implements KryoSerializable {
 
     /** Creates the event for the changes that {@code context} has made to {@code before}. */
     static CommandsExecuted of(ExecutionContext context, long seed, Keyspace before) {
+        // LeaderState recognizes a rejected event by the same instance of the state.
+        Keyspace after = context.state() == before ? before.at(context.nowMillis()) : context.state();
         return new CommandsExecuted(
-                context.nowMillis(), seed, context.hasUsedVersion3(), context.changes(), before, context.state());
+                context.nowMillis(), seed, context.hasUsedVersion3(), context.changes(), before, after);
     }
 
     Keyspace applyTo(Keyspace state, CommandTable commands) {

@@ -174,7 +174,7 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
                         + " do not fit in one message. That node retries its requests one by one.");
             }
         }
-        if (batch.context().changes().isEmpty()) {
+        if (!batch.needsEvent()) {
             return Effect().reply(execute.replyTo, new Answers(answers));
         }
         for (int i = 0; i < answers.size(); i++) {

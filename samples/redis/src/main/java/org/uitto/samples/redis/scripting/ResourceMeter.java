@@ -31,6 +31,7 @@ final class ResourceMeter {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final ScriptLimits limits;
+    private final Runnable onProgress;
     private LongSupplier reachableBytes = () -> 0;
     private long stepsUntilCheck = STEPS_PER_CHECK;
     private final long startNanos = System.nanoTime();
@@ -46,7 +47,13 @@ final class ResourceMeter {
     private long retainedBytes;
 
     ResourceMeter(ScriptLimits limits) {
+        this(limits, () -> {});
+    }
+
+    /** @param onProgress called every few milliseconds during the run */
+    ResourceMeter(ScriptLimits limits, Runnable onProgress) {
         this.limits = limits;
+        this.onProgress = onProgress;
         this.bytesUntilMeasurement = limits.memoryBytes();
     }
 
@@ -69,6 +76,10 @@ final class ResourceMeter {
         }
     }
 
+    long elapsedNanos() {
+        return System.nanoTime() - startNanos;
+    }
+
     /** Ends the run at its next check. Any thread may call this. */
     void kill() {
         isKilled = true;
@@ -84,6 +95,7 @@ final class ResourceMeter {
             return;
         }
         lastClockReadNanos = now;
+        onProgress.run();
         boolean hasCpuClock = THREADS.isCurrentThreadCpuTimeSupported() && THREADS.isThreadCpuTimeEnabled();
         long cpuNanos = hasCpuClock ? THREADS.getCurrentThreadCpuTime() : now;
         if (startCpuNanos == -1) {
@@ -96,7 +108,7 @@ final class ResourceMeter {
         }
     }
 
-    /** On a busy machine the elapsed time decides about an election, so it also ends a script that has had a fifth of its CPU time. */
+    /** On a busy machine the elapsed time decides about timeouts, so it also ends a script that has had a fifth of its CPU time. */
     private boolean isOverTime(long cpuNanos, long elapsedNanos) {
         long limitNanos = limits.time().toNanos();
         return cpuNanos > limitNanos || (cpuNanos > limitNanos / 5 && elapsedNanos > limitNanos * 3 / 2);

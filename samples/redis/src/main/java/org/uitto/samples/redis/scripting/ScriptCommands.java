@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.LuaString;
+import org.uitto.samples.redis.commands.BatchTimer;
 import org.uitto.samples.redis.commands.CommandInvocation;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.commands.ExecutionContext;
@@ -154,22 +155,31 @@ public final class ScriptCommands {
     private Script compile(Bytes digest, Bytes source, ExecutionContext context) {
         Script script = compiled.get().getIfPresent(digest);
         if (script == null) {
+            ResourceMeter meter = startMeter(context.timer());
             try {
-                script = Script.compile(source, new ResourceMeter(allowance.next(host.limits(), context)));
+                script = Script.compile(source, meter);
             } catch (ScriptException e) {
                 noteTimeout(e, context);
                 throw new RedisError("ERR Error compiling script (new function): " + e.getMessage());
             } catch (StackOverflowError e) {
                 throw new RedisError("ERR Error compiling script (new function): stack overflow");
+            } finally {
+                context.timer().addScriptNanos(meter.elapsedNanos());
             }
             compiled.get().put(digest, script);
         }
         return script;
     }
 
+    private ResourceMeter startMeter(BatchTimer timer) {
+        timer.checkMayStartScript();
+        return new ResourceMeter(allowance.next(host.limits()), timer::releaseEventLoopIfSlow);
+    }
+
     private void noteTimeout(ScriptException failure, ExecutionContext context) {
         if (failure.kind() == ScriptException.Kind.TIME_LIMIT) {
-            allowance.onTimeout(context);
+            allowance.onTimeout();
+            context.timer().onScriptTimeout();
         }
     }
 
@@ -177,7 +187,7 @@ public final class ScriptCommands {
     private Reply run(CommandInvocation call, Bytes digest, Script script, int keyCount, boolean isReadOnly) {
         ExecutionContext context = call.context();
         Sandbox environment = sandbox.get();
-        ResourceMeter meter = new ResourceMeter(allowance.next(host.limits(), context));
+        ResourceMeter meter = startMeter(context.timer());
         ReplyConverter converter = new ReplyConverter(meter, context.isResp3());
         RedisLibrary redis = new RedisLibrary(new CommandCaller(context, host, script, meter, isReadOnly), converter);
         List<Bytes> keys = call.args().subList(3, 3 + keyCount);
@@ -196,6 +206,7 @@ public final class ScriptCommands {
             throw new RedisError("ERR stack overflow script: " + digest + ". Its writes were undone.");
         } finally {
             host.running().remove(meter);
+            context.timer().addScriptNanos(meter.elapsedNanos());
         }
     }
 

@@ -1,6 +1,5 @@
 package org.uitto.samples.redis.server;
 
-import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,10 +17,9 @@ import org.uitto.tools.server.ServiceSettings;
 
 /** Gives the scripts of one group access to those parts of the server that any thread may read. */
 record GroupScriptHost(RedisServer server, RedisSettings settings, int group) implements ScriptHost {
-    /** A single node has no elections, but its clients wait for at most 6 s, see {@code redis-node.conf}. */
-    private static final Duration SINGLE_NODE_TIME_LIMIT = Duration.ofSeconds(2);
-
+    /** A request times out after 6 s, see {@code redis-node.conf}. */
     private static final Duration MAX_TIME_LIMIT = Duration.ofSeconds(5);
+
     private static final long MIB = 1024 * 1024;
 
     /** @throws SettingsRefused if a limit is out of range */
@@ -32,20 +30,11 @@ record GroupScriptHost(RedisServer server, RedisSettings settings, int group) im
     }
 
     private static Duration timeLimit(ServiceSettings all) {
-        Config config = all.settings();
         String path = all.path("scripts.time-limit");
-        if (config.getString(path).equals("auto")) {
-            boolean isSingle = all.addresses().size() <= 1
-                    && config.getObject("uitto.members").size() <= 1;
-            Duration limit = isSingle
-                    ? SINGLE_NODE_TIME_LIMIT
-                    : config.getDuration("uitto.raft.election-timeout.min").dividedBy(2);
-            return limit.compareTo(MAX_TIME_LIMIT) < 0 ? limit : MAX_TIME_LIMIT;
-        }
-        Duration limit = config.getDuration(path);
+        Duration limit = all.settings().getDuration(path);
         if (limit.toMillis() < 1 || limit.compareTo(MAX_TIME_LIMIT) > 0) {
             throw new SettingsRefused(
-                    all.location(path) + "it must be auto, or from 1 ms to " + MAX_TIME_LIMIT.toSeconds() + " s.");
+                    all.location(path) + "it must be from 1 ms to " + MAX_TIME_LIMIT.toSeconds() + " s.");
         }
         return limit;
     }

@@ -32,18 +32,22 @@ final class RequestBatcher {
     private static final int MAX_BATCH_REQUESTS = 2048;
     private static final int MAX_BATCH_BYTES = 256 * 1024;
 
+    /** A script takes longer than a command, and all batches in flight must complete within the request timeout. */
+    private static final int MAX_BATCH_SCRIPTS = 128;
+
     /** Requests that are sent in one message. */
     static final class Batch {
         final List<PendingRequest> requests = new ArrayList<>();
         private final boolean isReading;
         private long bytes;
+        private int scripts;
 
         Batch(boolean isReading) {
             this.isReading = isReading;
         }
 
         private boolean isFull() {
-            return bytes > MAX_BATCH_BYTES || requests.size() >= MAX_BATCH_REQUESTS;
+            return bytes > MAX_BATCH_BYTES || requests.size() >= MAX_BATCH_REQUESTS || scripts >= MAX_BATCH_SCRIPTS;
         }
     }
 
@@ -121,6 +125,9 @@ final class RequestBatcher {
             client.pendingBytes += pending.bytes;
         }
         batch.bytes += pending.bytes;
+        for (List<Bytes> command : request.commands()) {
+            batch.scripts += isScript(command.get(0)) ? 1 : 0;
+        }
         if (batch.isFull()) {
             endRound();
         }
@@ -128,6 +135,10 @@ final class RequestBatcher {
             isFlushing = true;
             executor.execute(this::flush);
         }
+    }
+
+    private static boolean isScript(Bytes name) {
+        return name.is("EVALSHA") || name.is("EVAL") || name.is("EVALSHA_RO") || name.is("EVAL_RO");
     }
 
     private void endRound() {

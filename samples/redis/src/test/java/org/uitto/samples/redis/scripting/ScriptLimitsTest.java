@@ -8,11 +8,18 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.samples.redis.commands.ExecutionContext;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Reply;
+import scala.Function0;
+import scala.concurrent.BlockContext;
+import scala.concurrent.CanAwait;
 
 /** A script that exceeds a limit fails without an effect, whichever way it spends the resource. */
 @Timeout(300)
@@ -109,6 +116,40 @@ class ScriptLimitsTest {
         assertEquals(
                 992, replies.stream().filter(reply -> reply.startsWith("-BUSY")).count());
         assertEquals(":1", redis.eval("return 1"));
+    }
+
+    @Test
+    void aTransactionWhoseScriptsTakeTooLongHasNoEffect() {
+        ExecutionContext batch = new ScriptRunner(SHORT).newBatch();
+        batch.timer().addScriptNanos(Duration.ofMillis(2990).toNanos());
+
+        Reply reply = batch.runAll(List.of(
+                List.of(Bytes.of("SET"), Bytes.of("key"), Bytes.of(1)), eval("while true do end"), eval("return 1")));
+
+        assertTrue(reply instanceof Reply.Error error && error.text().matches("EXECABORT .* BUSY .*"), reply::toString);
+        assertEquals(List.of(), batch.changes());
+        assertTrue(batch.state().isEmpty());
+    }
+
+    private static List<Bytes> eval(String script) {
+        return List.of(Bytes.of("EVAL"), Bytes.of(script), Bytes.of(0));
+    }
+
+    @Test
+    void aSlowBatchReleasesTheEventLoopOnce() {
+        AtomicInteger releases = new AtomicInteger();
+        BlockContext loop = new BlockContext() {
+            @Override
+            public <T> T blockOn(Function0<T> thunk, CanAwait permission) {
+                releases.incrementAndGet();
+                return thunk.apply();
+            }
+        };
+        ExecutionContext batch = new ScriptRunner(SHORT).newBatch();
+
+        BlockContext.withBlockContext(loop, () -> batch.runAll(Collections.nCopies(2, eval("while true do end"))));
+
+        assertEquals(1, releases.get());
     }
 
     @Test

@@ -48,8 +48,13 @@ final class ScriptRunner implements ScriptHost, Environment {
         return runBatch(List.of(List.of(command))).get(0);
     }
 
+    /** Returns a context whose changes are not kept. */
+    ExecutionContext newBatch() {
+        return new ExecutionContext(leaderCommands, state, 1_700_000_000_000L, ++seed, this);
+    }
+
     List<String> runBatch(List<List<String>> commands) {
-        ExecutionContext leader = new ExecutionContext(leaderCommands, state, 1_700_000_000_000L, ++seed, this);
+        ExecutionContext leader = newBatch();
         leader.useResp3(isResp3);
         List<String> replies = new ArrayList<>();
         for (List<String> command : commands) {

@@ -75,6 +75,19 @@ class RequestBatcherTest {
     }
 
     @Test
+    void splitsALongPipelineOfScripts() {
+        open();
+        Client client = PendingRequestsTest.client();
+        for (int i = 0; i < 300; i++) {
+            Request request = Request.command(i, false, List.of(Bytes.of("evalsha")));
+            batcher.add(new PendingRequest(client, request, 0), request, false);
+        }
+        runPendingTasks();
+
+        assertEquals(List.of(128, 128, 44), sentBatches.stream().map(List::size).toList());
+    }
+
+    @Test
     void preservesTheOrderOfOneClientsReadsAndWrites() {
         open();
         Client client = PendingRequestsTest.client();

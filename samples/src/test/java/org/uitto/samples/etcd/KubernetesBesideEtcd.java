@@ -3,15 +3,19 @@ package org.uitto.samples.etcd;
 import com.google.common.io.MoreFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Benchmarks kube-apiserver's creates per second on this service against the same on Debian's etcd, with three nodes of
@@ -44,19 +48,20 @@ final class KubernetesBesideEtcd {
             onEtcd.awaitReady();
             onUitto.awaitReady();
             // Uitto needs the longer warm-up, for JIT compilation.
-            System.out.printf(Locale.ROOT, "etcd warms up: %.0f/s%n", load.run(onEtcd, warmUpSeconds / 4));
+            System.out.printf(Locale.ROOT, "etcd warms up: %.0f/s%n", load.run(onEtcd, warmUpSeconds / 10));
             System.out.printf(Locale.ROOT, "Uitto warms up: %.0f/s%n", load.run(onUitto, warmUpSeconds));
-            List<Double> theirs = new ArrayList<>();
-            List<Double> ours = new ArrayList<>();
+            Results theirs = new Results("etcd");
+            Results ours = new Results("Uitto");
             for (int i = 0; i < windows; i++) {
-                theirs.add(load.run(onEtcd, seconds));
-                ours.add(load.run(onUitto, seconds));
+                load.measure(onEtcd, seconds, theirs);
+                load.measure(onUitto, seconds, ours);
             }
-            double base = printMedian("etcd", theirs);
+            theirs.print(seconds);
+            ours.print(seconds);
             System.out.printf(
                     Locale.ROOT,
                     "Uitto / etcd: %.2f; failed creates: %d%n",
-                    printMedian("Uitto", ours) / base,
+                    ours.median() / theirs.median(),
                     load.failures.get());
         } finally {
             MoreFiles.deleteRecursively(folder);
@@ -85,16 +90,56 @@ final class KubernetesBesideEtcd {
         return total / seconds;
     }
 
-    private static double printMedian(String name, List<Double> rates) {
-        List<Double> sorted = rates.stream().sorted().toList();
-        double median = sorted.get(sorted.size() / 2);
-        System.out.printf(
-                Locale.ROOT,
-                "%-6s creates/s median %,.0f (%,.0f to %,.0f)%n",
-                name,
-                median,
-                sorted.get(0),
-                sorted.get(sorted.size() - 1));
-        return median;
+    private void measure(Kubernetes kubernetes, double seconds, Results results) throws Exception {
+        Map<String, Long> before = cpuMillis();
+        results.rates.add(run(kubernetes, seconds));
+        cpuMillis()
+                .forEach((program, millis) ->
+                        results.cpuMillis.merge(program, millis - before.getOrDefault(program, 0L), Long::sum));
+    }
+
+    /** Returns the CPU time so far of this process and of those that it has started, by program. */
+    private static Map<String, Long> cpuMillis() {
+        Map<String, Long> all = new TreeMap<>();
+        ProcessHandle own = ProcessHandle.current();
+        Stream.concat(Stream.of(own), own.descendants()).forEach(process -> {
+            ProcessHandle.Info info = process.info();
+            String program = info.command().orElse("").replaceFirst(".*/", "");
+            all.merge(
+                    process.equals(own) ? "client" : program.equals("java") ? "Uitto" : program,
+                    info.totalCpuDuration().orElse(Duration.ZERO).toMillis(),
+                    Long::sum);
+        });
+        return all;
+    }
+
+    /** The measurements of one store's turns. Their CPU time includes that of the idle store and its kube-apiserver. */
+    private static final class Results {
+        final String name;
+        final List<Double> rates = new ArrayList<>();
+        final Map<String, Long> cpuMillis = new TreeMap<>();
+
+        Results(String name) {
+            this.name = name;
+        }
+
+        double median() {
+            return rates.stream().sorted().toList().get(rates.size() / 2);
+        }
+
+        void print(double secondsPerTurn) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "%-6s creates/s median %,.0f (%,.0f to %,.0f); CPU ms per create:",
+                    name,
+                    median(),
+                    Collections.min(rates),
+                    Collections.max(rates));
+            double creates =
+                    rates.stream().mapToDouble(rate -> rate * secondsPerTurn).sum();
+            cpuMillis.forEach(
+                    (program, millis) -> System.out.printf(Locale.ROOT, " %s %.2f", program, millis / creates));
+            System.out.println();
+        }
     }
 }

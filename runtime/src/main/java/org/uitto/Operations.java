@@ -23,6 +23,8 @@ import org.uitto.internal.admin.LeadershipTransferOperation;
 import org.uitto.internal.admin.MembershipOperation;
 import org.uitto.internal.admin.NodeReplicas;
 import org.uitto.internal.admin.ReadinessCheck;
+import org.uitto.internal.admin.RemoteSplitGroups;
+import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.settings.UittoSettings;
@@ -56,6 +58,7 @@ public final class Operations {
     private final LeaderSearch search;
     private final AtomicLong watches = new AtomicLong();
     private final BackupClusterClient backupAdapter;
+    private final SplitChecks splitChecks;
 
     Operations(
             ActorSystem<?> system,
@@ -72,6 +75,7 @@ public final class Operations {
         this.adminClient = adminClient;
         this.search = search;
         this.backupAdapter = backupAdapter;
+        this.splitChecks = new SplitChecks(new RemoteSplitGroups(system, adminClient, search, hosting.running()));
     }
 
     /** Returns the API for online backups of replicated actors. */
@@ -305,6 +309,12 @@ public final class Operations {
      */
     public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {
         return adminClient.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
+    }
+
+    /** Returns the checks that the split of an entity group needs. Not for users. */
+    @InternalApi
+    public SplitChecks splitChecks() {
+        return splitChecks;
     }
 
     private static NodeStatus nodeStatus(NodeReplicas replicas) {

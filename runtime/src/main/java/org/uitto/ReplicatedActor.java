@@ -1,6 +1,7 @@
 package org.uitto;
 
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -24,18 +25,21 @@ public final class ReplicatedActor<Command> {
     private final Set<NodeId> members;
     private final Optional<NodeId> preferredNode;
     private final OptionalInt leaderIndex;
+    private final Optional<Map<String, String>> addresses;
 
     private ReplicatedActor(
             GroupId group,
             Supplier<? extends ReplicatedBehavior<Command, ?, ?>> factory,
             Set<NodeId> members,
             Optional<NodeId> preferredNode,
-            OptionalInt leaderIndex) {
+            OptionalInt leaderIndex,
+            Optional<Map<String, String>> addresses) {
         this.group = group;
         this.factory = factory;
         this.members = Set.copyOf(members);
         this.preferredNode = preferredNode;
         this.leaderIndex = leaderIndex;
+        this.addresses = addresses;
     }
 
     /**
@@ -53,7 +57,8 @@ public final class ReplicatedActor<Command> {
                 () -> NestedBehaviorAdapter.requireStandalone(factory.get()),
                 Set.of(),
                 Optional.empty(),
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                Optional.empty());
     }
 
     /**
@@ -73,7 +78,8 @@ public final class ReplicatedActor<Command> {
                 factory,
                 Arrays.stream(nodes).map(NodeId::new).collect(Collectors.toSet()),
                 preferredNode,
-                leaderIndex);
+                leaderIndex,
+                addresses);
     }
 
     /** The former name of {@link #withInitialMembers}. */
@@ -88,7 +94,7 @@ public final class ReplicatedActor<Command> {
      * @throws IllegalArgumentException if {@code node} is not a valid node id
      */
     public ReplicatedActor<Command> withPreferredNode(String node) {
-        return new ReplicatedActor<>(group, factory, members, Optional.of(new NodeId(node)), leaderIndex);
+        return new ReplicatedActor<>(group, factory, members, Optional.of(new NodeId(node)), leaderIndex, addresses);
     }
 
     /**
@@ -99,10 +105,21 @@ public final class ReplicatedActor<Command> {
      */
     @InternalApi
     public ReplicatedActor<Command> withLeaderInTurn(int turn) {
-        return new ReplicatedActor<>(group, factory, members, preferredNode, OptionalInt.of(turn));
+        return new ReplicatedActor<>(group, factory, members, preferredNode, OptionalInt.of(turn), addresses);
+    }
+
+    /**
+     * Returns a copy that is bootstrapped by these nodes, whatever the settings list. All other nodes can only join it.
+     *
+     * @param byNode the address of each initial member, by node id; empty if the group already exists
+     */
+    @InternalApi
+    public ReplicatedActor<Command> withInitialAddresses(Map<String, String> byNode) {
+        return new ReplicatedActor<>(
+                group, factory, members, preferredNode, leaderIndex, Optional.of(Map.copyOf(byNode)));
     }
 
     ReplicaDefinition definition() {
-        return new ReplicaDefinition(group, factory, members, preferredNode, leaderIndex);
+        return new ReplicaDefinition(group, factory, members, preferredNode, leaderIndex, addresses);
     }
 }

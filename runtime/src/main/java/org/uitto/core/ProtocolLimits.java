@@ -14,6 +14,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param retainedLogBytes the size of the entries that are kept for lagging followers although a snapshot covers them
  * @param leaseNanos the duration of the leader lease, from the sending of a round that a quorum has acknowledged
  *     (thesis §6.4.1): the minimum election timeout less the possible clock drift; 0 disables leases
+ * @param compactsFirstEntry whether any snapshot compacts the first entry, because the log alone does not determine the
+ *     state, and so a new member needs a snapshot
  */
 @InternalApi
 public record ProtocolLimits(
@@ -24,4 +26,27 @@ public record ProtocolLimits(
         int maxInFlightMessages,
         long maxInFlightBytes,
         long retainedLogBytes,
-        long leaseNanos) {}
+        long leaseNanos,
+        boolean compactsFirstEntry) {
+    /** Creates the limits of a group whose log determines its state. */
+    public ProtocolLimits(
+            long electionTimeoutMinNanos,
+            long electionTimeoutMaxNanos,
+            long resendNanos,
+            long maxAppendBytes,
+            int maxInFlightMessages,
+            long maxInFlightBytes,
+            long retainedLogBytes,
+            long leaseNanos) {
+        this(
+                electionTimeoutMinNanos,
+                electionTimeoutMaxNanos,
+                resendNanos,
+                maxAppendBytes,
+                maxInFlightMessages,
+                maxInFlightBytes,
+                retainedLogBytes,
+                leaseNanos,
+                false);
+    }
+}

@@ -48,6 +48,9 @@ record SnapshotRules(NodeView node, RoleState state) {
     private Transition compact(StoredSnapshot snapshot) {
         long index = snapshot.position().index();
         long baseIndex = node.log().indexBeforeBytes(index, node.limits().retainedLogBytes());
+        if (node.limits().compactsFirstEntry()) {
+            baseIndex = Math.max(baseIndex, 1);
+        }
         // The compacted entries may contain the group identity.
         return new GroupIdentityRules(node)
                 .recordIdentity(state, Transition.to(state))

@@ -7,20 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 
@@ -36,6 +31,9 @@ public final class ClusterSharding implements Extension {
 
     /** The classes of each hosted entity type, by type name. */
     private final Map<String, List<Class<?>>> hosted = new ConcurrentHashMap<>();
+
+    /** The replicas of each hosted entity type, by type name. */
+    private final Map<String, HostedEntityType<?>> hostedTypes = new ConcurrentHashMap<>();
 
     /** The groups of each entity type in use, by type name. */
     private final Map<String, EntityTypeRouter> groups = new ConcurrentHashMap<>();
@@ -67,14 +65,14 @@ public final class ClusterSharding implements Extension {
         Raft raft = Raft.get(system);
         if (raft.node().isPresent()) {
             List<Class<?>> classes = entity.hostedClasses(system);
-            HostedEntityType<Command> type = new HostedEntityType<>(system, entity, groupsOf(key));
+            HostedEntityType<Command> type = new HostedEntityType<>(entity, groupsOf(key));
             List<Class<?>> earlier = hosted.putIfAbsent(key.name(), classes);
             if (earlier != null && !earlier.equals(classes)) {
                 throw new IllegalArgumentException("Entity type " + key.name() + " is already hosted as "
                         + earlier.get(0).getName() + " and cannot also be "
                         + classes.get(0).getName() + ": give one of them another name.");
             }
-            type.start(earlier == null);
+            hostedTypes.computeIfAbsent(key.name(), name -> type).start(earlier == null);
             List<String> ignored = entity.ignoredOptions(system);
             if (!ignored.isEmpty()) {
                 system.log()
@@ -102,7 +100,7 @@ public final class ClusterSharding implements Extension {
     }
 
     EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
-        return groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(system, key));
+        return groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(new EntityNode(system), key));
     }
 
     /**
@@ -118,50 +116,17 @@ public final class ClusterSharding implements Extension {
     }
 
     /**
-     * Returns the groups that host an entity type, in slice order. There is one group, or as many as
-     * {@link Entity#withGroups} or {@code uitto.entities.groups} specified when the type was first started.
+     * Returns the groups that host an entity type, in slice order. A type starts with one group, or as many as
+     * {@link Entity#withGroups} or {@code uitto.entities.groups} specify, and {@link EntitySplitting} adds more. The
+     * result may lack a split that another system has only just made.
      */
     public CompletionStage<List<EntityGroup>> groups(EntityTypeKey<?> typeKey, Duration timeout) {
-        return groupsOf(typeKey)
-                .ask(
-                        timeout,
-                        (count, remaining) -> CompletableFuture.completedFuture(IntStream.range(0, count)
-                                .mapToObj(number -> EntityGroup.of(typeKey, new SliceRange(number, count)))
-                                .toList()));
+        return EntitySplitting.of(system).layout(typeKey, timeout).thenApply(layout -> layout.groups(typeKey));
     }
 
     /** Counts the entities of a type that have persisted an event and were not deleted. */
     public CompletionStage<Integer> count(EntityTypeKey<?> typeKey, Duration timeout) {
-        return askAllGroups(
-                typeKey,
-                timeout,
-                (group, remaining) -> CompletionStageConverter.of(
-                        system,
-                        Raft.get(system)
-                                .<EntityCommand<?>, Integer>read(
-                                        group, Consistency.linearizable(), EntityCommand.Count::new, remaining)),
-                counts -> counts.stream().mapToInt(Integer::intValue).sum());
-    }
-
-    /**
-     * Sends the same request to all groups of a type.
-     *
-     * @param combine merges the replies, which are in group order
-     */
-    private <T, R> CompletionStage<R> askAllGroups(
-            EntityTypeKey<?> typeKey,
-            Duration timeout,
-            BiFunction<String, Duration, CompletionStage<T>> request,
-            Function<List<T>, R> combine) {
-        return groupsOf(typeKey).ask(timeout, (count, remaining) -> {
-            List<CompletableFuture<T>> replies = IntStream.range(0, count)
-                    .mapToObj(number -> request.apply(new SliceRange(number, count).groupOf(typeKey), remaining)
-                            .toCompletableFuture())
-                    .toList();
-            return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-                    .thenApply(all -> combine.apply(
-                            replies.stream().map(CompletableFuture::join).toList()));
-        });
+        return groupsOf(typeKey).count(timeout);
     }
 
     /**
@@ -176,10 +141,10 @@ public final class ClusterSharding implements Extension {
         if (limit < 1 || limit > MAX_PAGE) {
             throw new IllegalArgumentException("The page size must be from 1 to " + MAX_PAGE + ", but is " + limit);
         }
-        return groupsOf(typeKey)
-                .ask(
-                        timeout,
-                        (count, remaining) -> new EntityIdPager(system, typeKey, count, remaining).page(after, limit));
+        EntityTypeRouter router = groupsOf(typeKey);
+        return router.ask(
+                timeout,
+                (layout, remaining) -> new EntityIdPager(router.node(), typeKey, layout, remaining).page(after, limit));
     }
 
     /**
@@ -187,7 +152,7 @@ public final class ClusterSharding implements Extension {
      * to this system.
      */
     public CompletionStage<ReadToken> token(EntityTypeKey<?> typeKey, Duration timeout) {
-        return askAllGroups(typeKey, timeout, Raft.get(system)::token, ReadToken::ofAll);
+        return groupsOf(typeKey).token(timeout);
     }
 
     private static final class Id extends ExtensionId<ClusterSharding> {

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import scala.collection.immutable.TreeSet;
 import scala.collection.immutable.TreeSet$;
 import scala.jdk.javaapi.StreamConverters;
@@ -27,7 +28,8 @@ public final class Entities implements KryoSerializable {
             emptySet(),
             EntityMap.empty(IdTrie.empty()),
             null,
-            null);
+            null,
+            SplitState.NONE);
 
     /** The approximate maximum total length of the ids in one page. */
     private static final int MAX_PAGE_CHARS = 30_000;
@@ -49,19 +51,23 @@ public final class Entities implements KryoSerializable {
     /** The slices that this group hosts; null until an event has determined them. */
     private final @Nullable SliceRange range;
 
+    private final SplitState splitState;
+
     private Entities(
             EntityMap<EntityRecord> records,
             TreeSet<EntityTimerDeadline> timers,
             TreeSet<String> failedIds,
             EntityMap<ImportOffset> imports,
             @Nullable KryoCodec codec,
-            @Nullable SliceRange range) {
+            @Nullable SliceRange range,
+            SplitState splitState) {
         this.records = records;
         this.timers = timers;
         this.failedIds = failedIds;
         this.imports = imports;
         this.codec = codec;
         this.range = range;
+        this.splitState = splitState;
     }
 
     private static <T extends Comparable<T>> TreeSet<T> emptySet() {
@@ -75,12 +81,12 @@ public final class Entities implements KryoSerializable {
      *     slices
      */
     static Entities none(KryoCodec codec, @Nullable SliceRange range) {
-        return new Entities(NONE.records, NONE.timers, NONE.failedIds, NONE.imports, codec, range);
+        return new Entities(NONE.records, NONE.timers, NONE.failedIds, NONE.imports, codec, range, SplitState.NONE);
     }
 
     /** Returns a copy with the given slice range. */
     Entities withRange(SliceRange newRange) {
-        return new Entities(records, timers, failedIds, imports, codec, newRange);
+        return new Entities(records, timers, failedIds, imports, codec, newRange, splitState);
     }
 
     /** Returns the slices that this group hosts; null until an event has determined them. */
@@ -93,7 +99,32 @@ public final class Entities implements KryoSerializable {
         return range == null ? SliceRange.ALL : range;
     }
 
-    /** Returns the number of groups of the type; 0 until an event has determined it. */
+    SplitState splitState() {
+        return splitState;
+    }
+
+    Entities withSplitState(SplitState next) {
+        return new Entities(records, timers, failedIds, imports, codec, range, next);
+    }
+
+    /** Returns the layout of the type. Complete only in its first group. */
+    GroupLayout layout() {
+        return new GroupLayout(groups(), splitState.splits());
+    }
+
+    /** Returns the entities of {@code part}, with their timers and import offsets, as the state of the group that hosts it. */
+    Entities only(EntityTypeKey<?> key, SliceRange part) {
+        return new Entities(
+                records.only(part),
+                timers.filter(timer -> part.contains(key.sliceOf(timer.entityId()))),
+                failedIds.filter(id -> part.contains(key.sliceOf(id))),
+                imports.only(part),
+                codec,
+                part,
+                SplitState.NONE);
+    }
+
+    /** Returns the number of groups that the type was created with; 0 until an event has determined it. */
     int groups() {
         return range == null ? 0 : range.groups();
     }
@@ -110,6 +141,11 @@ public final class Entities implements KryoSerializable {
     /** Returns the number of entities. */
     public int count() {
         return records.size();
+    }
+
+    /** Returns the number of entities in the slices of {@code part}. */
+    int count(SliceRange part) {
+        return records.only(part).size();
     }
 
     @Nullable
@@ -139,7 +175,8 @@ public final class Entities implements KryoSerializable {
         TreeSet<String> failed = after instanceof FailedEntityRecord
                 ? failedIds.incl(entityId)
                 : before instanceof FailedEntityRecord ? failedIds.excl(entityId) : failedIds;
-        return new Entities(newRecords, timers(entityId, before, after), failed, imports, codec, rangeOrAll());
+        return new Entities(
+                newRecords, timers(entityId, before, after), failed, imports, codec, rangeOrAll(), splitState);
     }
 
     int failedCount() {
@@ -175,7 +212,7 @@ public final class Entities implements KryoSerializable {
         }
         EntityMap<ImportOffset> changed =
                 offset == null ? imports.without(slice, entityId) : imports.with(slice, entityId, offset, isNew);
-        return new Entities(records, timers, failedIds, changed, codec, rangeOrAll());
+        return new Entities(records, timers, failedIds, changed, codec, rangeOrAll(), splitState);
     }
 
     /** Returns a copy in which the entity's import, if any, is closed, because it has persisted an event of its own. */
@@ -213,12 +250,13 @@ public final class Entities implements KryoSerializable {
      * size.
      *
      * @param firstSlice the slice to start in
+     * @param endSlice the slice to stop at, exclusive
      * @param after the id in that slice to continue after; empty to start with its first
      */
-    EntityPage page(int firstSlice, Optional<String> after, int limit) {
+    EntityPage page(int firstSlice, int endSlice, Optional<String> after, int limit) {
         List<String> page = new ArrayList<>();
         int length = 0;
-        for (int slice = firstSlice; slice < EntityTypeKey.SLICES; slice++) {
+        for (int slice = firstSlice; slice < endSlice; slice++) {
             for (Map.Entry<String, EntityRecord> entity : entitiesIn(slice)) {
                 String id = entity.getKey();
                 boolean isPast = slice > firstSlice || after.isEmpty() || id.compareTo(after.get()) > 0;
@@ -238,6 +276,7 @@ public final class Entities implements KryoSerializable {
     public boolean equals(@Nullable Object other) {
         return other instanceof Entities entities
                 && Objects.equals(range, entities.range)
+                && splitState.equals(entities.splitState)
                 && timers.equals(entities.timers)
                 && imports.isEquivalent(entities.imports, ImportOffset::equals)
                 && records.isEquivalent(entities.records, codec == null ? entities::isSame : this::isSame);
@@ -267,12 +306,16 @@ public final class Entities implements KryoSerializable {
      * Returns the record of an entity, or null if it does not exist.
      *
      * @throws IllegalArgumentException if the entity's slice belongs to another group
+     * @throws SlicesMovedException instead, if a split may have moved it
      */
     @Nullable
     EntityRecord findOwned(EntityTypeKey<?> key, String id) {
         int slice = key.sliceOf(id);
         SliceRange owned = range();
         if (owned != null && !owned.contains(slice)) {
+            if (!owned.isInitial()) {
+                throw SplitHandler.moved(key, owned);
+            }
             throw new IllegalArgumentException(
                     "Entity \"" + id + "\" of " + key.name() + " was addressed in the wrong group: it belongs to "
                             + SliceRange.of(slice, owned.groups()).groupOf(key) + ", not to " + owned.groupOf(key)

@@ -24,19 +24,31 @@ import org.uitto.replicated.NumberedEvent;
  *
  * <p>If entities were imported, the total number of slices precedes the first slice, and the {@linkplain #writeImports
  * import offsets} come last.
+ *
+ * <p>The state of a group that is involved in a split starts with {@link #SPLIT_MARKER} and its {@linkplain #writeSplit
+ * own header}.
  */
 final class EntitiesSerializer extends ImmutableSerializer<Entities> {
     private static final int MIN_BYTES_PER_ENTITY = 2;
 
+    /** Not a valid slice, so that a version without splits reports an error. */
+    private static final int SPLIT_MARKER = EntityTypeKey.SLICES + 1;
+
     private final KryoLimits limits;
+    private final SplitSerializer splits;
 
     EntitiesSerializer(KryoLimits limits) {
         this.limits = limits;
+        this.splits = new SplitSerializer(limits);
     }
 
     @Override
     public void write(Kryo kryo, Output output, Entities entities) {
         SliceRange range = entities.range();
+        if (range != null && !(range.isInitial() && entities.splitState().equals(SplitState.NONE))) {
+            writeSplit(kryo, output, entities, range);
+            return;
+        }
         int first = range == null ? 0 : range.firstSlice();
         int end = range == null ? 0 : range.endSlice();
         boolean isImported = entities.imports().size() > 0;
@@ -50,6 +62,13 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
         if (range != null && range.groups() > 1) {
             output.writeVarInt(range.groups(), true);
         }
+        writeRecords(kryo, output, entities, first, end);
+        if (isImported) {
+            writeImports(output, entities.imports(), first, end);
+        }
+    }
+
+    private void writeRecords(Kryo kryo, Output output, Entities entities, int first, int end) {
         List<ClassShapes> schemas = new ArrayList<>();
         for (int slice = first; slice < end; slice++) {
             List<Map.Entry<String, EntityRecord>> records = entities.entitiesIn(slice);
@@ -67,8 +86,26 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
                 }
             }
         }
-        if (isImported) {
-            writeImports(output, entities.imports(), first, end);
+    }
+
+    /**
+     * Writes the marker, the four components of the range and the number of splits (varints), the splits, the entities,
+     * the import offsets, whether there is a handover (1 byte), and the handover in the same format.
+     */
+    private void writeSplit(Kryo kryo, Output output, Entities entities, SliceRange range) {
+        output.writeVarInt(SPLIT_MARKER, true);
+        output.writeVarInt(range.number(), true);
+        output.writeVarInt(range.groups(), true);
+        output.writeVarInt(range.firstSlice(), true);
+        output.writeVarInt(range.endSlice(), true);
+        SplitState state = entities.splitState();
+        limits.writeCount(output, state.splits().size());
+        state.splits().forEach(split -> splits.write(kryo, output, split));
+        writeRecords(kryo, output, entities, range.firstSlice(), range.endSlice());
+        writeImports(output, entities.imports(), range.firstSlice(), range.endSlice());
+        output.writeBoolean(state.handover() != null);
+        if (state.handover() != null) {
+            write(kryo, output, state.handover());
         }
     }
 
@@ -95,8 +132,39 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
     @Override
     public Entities read(Kryo kryo, Input input, Class<? extends Entities> type) {
         int first = input.readVarInt(true);
+        if (first == SPLIT_MARKER) {
+            return readSplit(kryo, input, true);
+        }
         boolean isImported = first == EntityTypeKey.SLICES;
         SliceRange range = readRange(input, isImported ? input.readVarInt(true) : first);
+        Entities entities = readRecords(kryo, input, range);
+        return isImported && range != null ? readImports(input, entities, range) : entities;
+    }
+
+    private Entities readSplit(Kryo kryo, Input input, boolean mayHaveHandover) {
+        SliceRange range = new SliceRange(
+                input.readVarInt(true), input.readVarInt(true), input.readVarInt(true), input.readVarInt(true));
+        if (range.number() < 0
+                || range.groups() < 1
+                || range.firstSlice() < 0
+                || range.firstSlice() >= range.endSlice()
+                || range.endSlice() > EntityTypeKey.SLICES) {
+            throw new KryoException("Cannot deserialize the stored entities: invalid range of " + range + ".");
+        }
+        List<Split> all = new ArrayList<>();
+        for (int left = limits.readCount(input, SplitSerializer.MIN_BYTES); left > 0; left--) {
+            all.add(splits.read(kryo, input, Split.class));
+        }
+        Entities entities = readImports(input, readRecords(kryo, input, range), range);
+        boolean hasHandover = input.readBoolean();
+        if (hasHandover && (!mayHaveHandover || input.readVarInt(true) != SPLIT_MARKER)) {
+            throw new KryoException("Cannot deserialize the stored entities: the handover of a split is corrupt.");
+        }
+        return entities.withSplitState(
+                new SplitState(List.copyOf(all), hasHandover ? readSplit(kryo, input, false) : null));
+    }
+
+    private Entities readRecords(Kryo kryo, Input input, @Nullable SliceRange range) {
         Entities entities = Entities.none(KryoCodec.of(kryo), range);
         List<ClassShapes> schemas = new ArrayList<>();
         for (int slice = range == null ? 0 : range.firstSlice(); range != null && slice < range.endSlice(); slice++) {
@@ -109,7 +177,7 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
                 entities = entities.with(slice, id, entities.find(slice, id), readRecord(id, kryo, input, schemas));
             }
         }
-        return isImported && range != null ? readImports(input, entities, range) : entities;
+        return entities;
     }
 
     private Entities readImports(Input input, Entities entities, SliceRange range) {

@@ -161,7 +161,7 @@ public final class Entity<Command, E> {
      * @throws ConfigurationException if the declared event or state types cannot be serialized
      */
     public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> hostBehavior(ActorSystem<?> system) {
-        return host(system, EntityHostParameters.SINGLE_GROUP);
+        return host(system, EntityHostParameters.singleGroup());
     }
 
     /** The former name of {@link #hostBehavior}. */

@@ -19,7 +19,8 @@ public sealed interface EntityCommand<Command> extends KryoSerializable
                 EntityCommand.Ring,
                 EntityCommand.GetGroups,
                 EntityCommand.Import,
-                EntityCommand.ForgetImport {
+                EntityCommand.ForgetImport,
+                SplitCommand {
     /** Deletes an entity. The reply is whether it existed. */
     record Delete<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
@@ -34,7 +35,8 @@ public sealed interface EntityCommand<Command> extends KryoSerializable
             implements EntityCommand<Command> {}
 
     /**
-     * Requests the number of groups of the entity type. The reply is 0 if it is not set yet.
+     * Requests the number of groups of the entity type. The reply is 0 if it is not set yet. Rejected once the type has
+     * splits, which no number can describe.
      *
      * @param settles whether to set the number permanently first, if it is not set yet
      */

@@ -121,4 +121,37 @@ public sealed interface EntityEvent extends KryoSerializable {
 
     /** The earlier events of an entity were erased. It follows a {@link Deleted}, which is what streams of entity events deliver. */
     record Erased(String entityId) implements EntityEvent {}
+
+    /** Records a new split, or its next phase, in the type's first group. It belongs to no entity. */
+    record SplitUpdated(Split split) implements EntityEvent {
+        @Override
+        public String entityId() {
+            return "";
+        }
+    }
+
+    /**
+     * The cut of a split: all later events of these slices are in a new group. It belongs to no entity.
+     *
+     * @param group the 0-based number of the new group
+     * @param endSlice the end of the slices, exclusive
+     */
+    record SlicesMoved(int group, int firstSlice, int endSlice) implements EntityEvent {
+        @Override
+        public String entityId() {
+            return "";
+        }
+    }
+
+    /**
+     * Drops the copy of the entities that moved to a new group. It belongs to no entity.
+     *
+     * @param group the 0-based number of that group
+     */
+    record SlicesReleased(int group) implements EntityEvent {
+        @Override
+        public String entityId() {
+            return "";
+        }
+    }
 }

@@ -56,6 +56,8 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
     public Entities apply(Entities entities, EntityEvent event) {
         if (event instanceof Divided divided) {
             return entities.withRange(new SliceRange(0, divided.groups()));
+        } else if (SplitHandler.isSplitEvent(event)) {
+            return SplitHandler.apply(key, entities, event);
         }
         String id = event.entityId();
         int slice = key.sliceOf(id);

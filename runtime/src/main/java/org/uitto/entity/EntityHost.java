@@ -3,11 +3,14 @@ package org.uitto.entity;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand.Count;
 import org.uitto.entity.EntityCommand.Delete;
 import org.uitto.entity.EntityCommand.ForgetImport;
@@ -46,9 +49,13 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private final EntityInvoker<Command> invoker;
     private final EntityTimers<Command> timers;
     private final EntityImporter<Command> importer;
+    private final SplitHandler splits;
     private final Optional<String> thirdVersionReason;
     private LongSupplier clock = System::currentTimeMillis;
     private BooleanSupplier hasThirdVersion = () -> true;
+
+    /** The split state that was last passed to the handovers. */
+    private @Nullable SplitState passedOn;
 
     /** See {@link SliceEntityRecords#prefetch}. */
     @SuppressWarnings("UnusedVariable")
@@ -80,6 +87,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         this.invoker = new EntityInvoker<>(system, key, events, groupCount, now, () -> hasThirdVersion.getAsBoolean());
         this.timers = new EntityTimers<>(key, active, invoker, Effect(), now);
         this.importer = new EntityImporter<>(key, invoker, Effect());
+        this.splits = new SplitHandler(key, Effect(), () -> hasThirdVersion.getAsBoolean());
     }
 
     @Override
@@ -116,7 +124,29 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     @Override
     public boolean needsThirdVersion() {
-        return thirdVersionReason.isPresent();
+        return thirdVersionReason.isPresent() || inheritsState();
+    }
+
+    @Override
+    public boolean inheritsState() {
+        SliceRange range = setup.range();
+        return range != null && range.number() >= range.groups();
+    }
+
+    @Override
+    public CompletionStage<?> inheritedState() {
+        return setup.handovers()
+                .initialStateOf(Objects.requireNonNull(setup.range()).number());
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Comparing the entities of a handover would be slow.
+    public void passOn(Object state) {
+        Entities entities = (Entities) state;
+        if (entities.splitState() != passedOn) {
+            passedOn = entities.splitState();
+            setup.handovers().update(entities);
+        }
     }
 
     @Override
@@ -162,6 +192,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private void onLeadership(long term) {
         invoker.onLeadership(term);
         timers.onLeadershipChanged();
+        setup.onLeadership().accept(term > 0);
     }
 
     @Override
@@ -206,17 +237,23 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         } else if (command instanceof EntityCommand.Erase<Command> erase) {
             return onErase(entities, erase);
         } else if (command instanceof Count<Command> count) {
+            splits.requireUnsplit(entities);
             return Effect().reply(count.replyTo(), entities.count());
         } else if (command instanceof GetGroups<Command> query) {
+            splits.requireInitialLayout(entities);
             return groupCount.onQuery(entities, query);
         } else if (command instanceof Import<Command> batch) {
             return importer.onImport(entities, batch, hasThirdVersion.getAsBoolean());
         } else if (command instanceof ForgetImport<Command> forget) {
+            entities.findOwned(key, forget.entityId()); // Rejects an entity of another group.
             return importer.onForget(forget);
+        } else if (command instanceof SplitCommand<Command> split) {
+            return splits.handle(entities, split);
         }
+        splits.requireUnsplit(entities);
         ListIds<Command> list = (ListIds<Command>) command;
         int slice = list.after().map(key::sliceOf).orElse(0);
-        return Effect().reply(list.replyTo(), entities.page(slice, list.after(), list.limit()));
+        return Effect().reply(list.replyTo(), entities.page(slice, EntityTypeKey.SLICES, list.after(), list.limit()));
     }
 
     private Effect<EntityEvent, Entities> onErase(Entities entities, EntityCommand.Erase<Command> erase) {

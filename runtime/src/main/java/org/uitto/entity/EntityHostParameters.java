@@ -6,11 +6,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * The startup parameters of a group that hosts entities.
  *
- * @param range its slices; null for the first group of a type, whose log determines the number of groups
+ * @param range the slices that it starts with; null for the first group of a type, whose log determines the number of
+ *     groups
  * @param groups the number of groups that this node proposes if none is set yet
- * @param whenKnown receives the group's slices once they are committed
+ * @param onLayout receives each committed layout, in the first group
+ * @param onLeadership receives whether this node leads the group
+ * @param handovers shared by this node's groups of the type
  */
-record EntityHostParameters(@Nullable SliceRange range, int groups, Consumer<SliceRange> whenKnown) {
-    /** All entities of a type in one group. */
-    static final EntityHostParameters SINGLE_GROUP = new EntityHostParameters(null, 1, range -> {});
+record EntityHostParameters(
+        @Nullable SliceRange range,
+        int groups,
+        Consumer<GroupLayout> onLayout,
+        Consumer<Boolean> onLeadership,
+        Handovers handovers) {
+    /** Creates the parameters of a group that is never split. */
+    EntityHostParameters(@Nullable SliceRange range, int groups, Consumer<GroupLayout> onLayout) {
+        this(range, groups, onLayout, isLeader -> {}, new Handovers());
+    }
+
+    /** Returns the parameters for all entities of a type in one group. */
+    static EntityHostParameters singleGroup() {
+        return new EntityHostParameters(null, 1, layout -> {});
+    }
 }

@@ -6,31 +6,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.Raft;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 
 /** Assembles a page of entity ids by querying the groups of a type in order. */
 final class EntityIdPager {
-    private final ActorSystem<?> system;
+    private final EntityNode node;
     private final EntityTypeKey<?> key;
-    private final int groups;
+    private final List<SliceRange> ranges;
     private final Duration timeout;
     private final long startNanos = System.nanoTime();
 
     /** @param timeout the total timeout for all groups */
-    EntityIdPager(ActorSystem<?> system, EntityTypeKey<?> key, int groups, Duration timeout) {
-        this.system = system;
+    EntityIdPager(EntityNode node, EntityTypeKey<?> key, GroupLayout layout, Duration timeout) {
+        this.node = node;
         this.key = key;
-        this.groups = groups;
+        this.ranges = layout.ranges();
         this.timeout = timeout;
     }
 
     /** Returns the page that starts after {@code after}, or the first page. */
     CompletionStage<EntityPage> page(Optional<String> after, int limit) {
+        int slice = after.map(key::sliceOf).orElse(0);
         int first =
-                after.map(id -> SliceRange.of(key.sliceOf(id), groups).number()).orElse(0);
+                (int) ranges.stream().takeWhile(range -> !range.contains(slice)).count();
         return from(first, after, List.of(), limit);
     }
 
@@ -46,7 +44,7 @@ final class EntityIdPager {
             }
             List<String> all = new ArrayList<>(before);
             all.addAll(page.entityIds());
-            return page.next().isPresent() || number == groups - 1
+            return page.next().isPresent() || number == ranges.size() - 1
                     ? done(all, page.next())
                     : from(number + 1, Optional.empty(), all, limit);
         });
@@ -57,13 +55,13 @@ final class EntityIdPager {
     }
 
     private CompletionStage<EntityPage> ask(int number, Optional<String> after, int limit) {
-        return CompletionStageConverter.of(
-                system,
-                Raft.get(system)
-                        .read(
-                                new SliceRange(number, groups).groupOf(key),
-                                Consistency.linearizable(),
-                                replyTo -> new EntityCommand.ListIds<>(after, limit, replyTo),
-                                EntityTypeRouter.remaining(timeout, startNanos)));
+        SliceRange range = ranges.get(number);
+        return node.query(
+                range.groupOf(key),
+                Consistency.linearizable(),
+                replyTo -> range.isInitial()
+                        ? new EntityCommand.ListIds<>(after, limit, replyTo)
+                        : new SplitCommand.ListSlices<>(range.endSlice(), after, limit, replyTo),
+                EntityTypeRouter.remaining(timeout, startNanos));
     }
 }

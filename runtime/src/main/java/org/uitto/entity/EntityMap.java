@@ -71,6 +71,15 @@ final class EntityMap<V> {
         return new EntityMap<>(empty, newRows, size - slice(slice).size() + changed.size());
     }
 
+    /** Returns a map with only the slices of {@code range}, which it shares with this one. */
+    EntityMap<V> only(SliceRange range) {
+        EntityMap<V> part = empty(empty);
+        for (int slice = range.firstSlice(); slice < range.endSlice(); slice++) {
+            part = slice(slice) == empty ? part : part.with(slice, slice(slice));
+        }
+        return part;
+    }
+
     /** Returns whether {@code other} has the same ids, with values that are identical or {@code equivalent}. */
     boolean isEquivalent(EntityMap<V> other, BiPredicate<V, V> equivalent) {
         if (size != other.size) {

@@ -59,7 +59,7 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     private ActorRef<EntityCommand<Command>> host() {
         ActorRef<EntityCommand<Command>> known = host;
         if (known == null) {
-            known = groups().hostOf(entityId);
+            known = groups().host();
             host = known;
         }
         return known;
@@ -122,17 +122,11 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     /** Runs a read-only command on any replica at the given consistency level; see {@link Raft#read}. */
     public <Reply> CompletionStage<Reply> read(
             Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
-        return groups().ask(timeout, (count, remaining) -> {
-            SliceRange range = SliceRange.of(typeKey.sliceOf(entityId), count);
-            return CompletionStageConverter.direct(Raft.get(system)
-                    .read(
-                            range.groupOf(typeKey),
-                            consistency instanceof Consistency.After after
-                                    ? Consistency.after(after.token().of(range.number()))
-                                    : consistency,
-                            replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
-                            remaining));
-        });
+        return groups().read(
+                        entityId,
+                        consistency,
+                        replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
+                        timeout);
     }
 
     /**

@@ -44,8 +44,19 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(
                 NumberedEvent.class, NUMBERED_EVENT, new NumberedEventSerializer(registrations.limits()));
         registrations.register(ImportedState.class, 239);
+        registrations.register(Split.class, 480, new SplitSerializer(registrations.limits()));
+        registrations.register(GroupLayout.class, 481);
+        registrations.register(SplitCommand.GetLayout.class, 482);
+        registrations.register(SplitCommand.UpdateSplit.class, 483);
+        registrations.register(SplitCommand.MoveSlices.class, 484);
+        registrations.register(SplitCommand.ReleaseSlices.class, 485);
+        registrations.register(SplitCommand.CountSlices.class, 486);
+        registrations.register(SplitCommand.ListSlices.class, 487);
+        registrations.register(EntityEvent.SplitUpdated.class, 488);
+        registrations.register(EntityEvent.SlicesMoved.class, 489);
         registrations.register(EntityCommand.Erase.class, 490);
         registrations.register(EntityEvent.Erased.class, 491);
+        registrations.register(EntityEvent.SlicesReleased.class, 494);
         registrations.register(
                 entityRefClass(),
                 499,

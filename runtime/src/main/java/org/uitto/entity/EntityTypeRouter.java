@@ -1,71 +1,70 @@
 package org.uitto.entity;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
-import org.uitto.Raft;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.text.internal.Durations;
 
 /**
- * Routes requests from this system to the groups of an entity type. It reads the number of groups from the first group,
- * only once, because the number never changes. Thread-safe.
+ * Routes requests from this system to the groups of an entity type. It reads the layout from the first group on first
+ * use, and again when a group refuses a request because of a split. Thread-safe.
  */
 final class EntityTypeRouter {
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
-    /** The delay before the query is retried while commands are still buffered. */
+    /** The delay before a query or a refused request is retried. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    private final ActorSystem<?> system;
+    /** The interval at which a layout with splits is checked, because a restore can undo them without any refusal. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+    private final EntityNode node;
     private final EntityTypeKey<?> key;
-
-    /** Longer than the proxy's own timeout, so that its more specific error arrives first. */
-    private final Duration queryTimeout;
-
+    private final LayoutReader reader;
     private final CommandRouter router;
-    private volatile @Nullable CompletableFuture<Integer> count;
+
+    /** The first query while it is in progress; null before it, and after it has failed. */
+    private @Nullable CompletableFuture<GroupLayout> firstQuery;
+
+    private volatile @Nullable GroupLayout layout;
+    private boolean isChecking;
 
     /**
-     * Creates the router; the number of groups is queried on first use.
+     * Creates the router; the layout is queried on first use.
      *
      * @throws org.uitto.InvalidSettings if neither members nor contact points are configured
      */
-    EntityTypeRouter(ActorSystem<?> system, EntityTypeKey<?> key) {
-        this.system = system;
+    EntityTypeRouter(EntityNode node, EntityTypeKey<?> key) {
+        this.node = node;
         this.key = key;
-        this.queryTimeout = system.settings()
-                .config()
-                .getDuration("uitto.proxy.give-up-after")
-                .plusSeconds(5);
-        firstGroup();
-        this.router = new CommandRouter(system, key.group(), System::nanoTime, this::startQuery);
+        this.reader = new LayoutReader(node, key);
+        node.ref(key.group());
+        this.router = new CommandRouter(node.system(), key.group(), node::nanoTime, this::startQuery, this::refresh);
     }
 
-    private ActorRef<Object> firstGroup() {
-        return Raft.get(system).ref(Object.class, key.group());
+    EntityNode node() {
+        return node;
     }
 
-    private ActorRef<Object> groupFor(SliceRange range) {
-        return Raft.get(system).ref(Object.class, range.groupOf(key));
-    }
-
-    private List<ActorRef<Object>> allGroups(int groups) {
-        return IntStream.range(0, groups)
-                .mapToObj(number -> groupFor(new SliceRange(number, groups)))
-                .toList();
+    LayoutReader reader() {
+        return reader;
     }
 
     /** Returns a reference that accepts commands for all entities of the type. */
@@ -73,61 +72,111 @@ final class EntityTypeRouter {
         return router.ref().narrow();
     }
 
-    /** Returns a reference that accepts commands for one entity. */
-    <Command> ActorRef<EntityCommand<Command>> hostOf(String entityId) {
-        CompletableFuture<Integer> known = count;
-        return known != null && hasSucceeded(known)
-                ? groupFor(SliceRange.of(key.sliceOf(entityId), known.join())).narrow()
-                : host();
-    }
-
     /** Starts the query. Its result goes to the router. */
     private void startQuery() {
-        var unused = count();
+        var unused = layout();
     }
 
-    private static boolean hasSucceeded(CompletableFuture<Integer> request) {
-        return request.isDone() && !request.isCompletedExceptionally();
-    }
-
-    /** Returns the number of groups. */
-    synchronized CompletableFuture<Integer> count() {
-        CompletableFuture<Integer> current = count;
-        if (current == null) {
-            CompletableFuture<Integer> query = new CompletableFuture<>();
-            current = query;
-            count = query;
-            readOrSetCount().whenComplete((groups, failure) -> {
+    /** Returns the latest known layout. */
+    synchronized CompletableFuture<GroupLayout> layout() {
+        CompletableFuture<GroupLayout> query = firstQuery;
+        if (layout != null) {
+            return completedFuture(layout);
+        } else if (query == null) {
+            CompletableFuture<GroupLayout> started = new CompletableFuture<>();
+            query = started;
+            firstQuery = started;
+            reader.readOrSet().whenComplete((read, failure) -> {
                 if (failure == null) {
-                    router.open(
-                            allGroups(groups),
-                            command -> SliceRange.of(sliceOf(command), groups).number());
-                    query.complete(
-                            groups); // Last, so that commands sent directly to a group cannot overtake buffered ones.
+                    started.complete(open(read));
                 } else {
-                    failed(query, failure);
+                    failed(started, failure);
                 }
             });
         }
-        return current;
+        return query;
     }
 
-    private void failed(CompletableFuture<Integer> query, Throwable failure) {
+    private synchronized GroupLayout open(GroupLayout first) {
+        layout = first; // First, because a token must cover every group that a command has gone to.
+        router.open(proxies(first), this::sliceOf);
+        adopt(first);
+        return first;
+    }
+
+    private void adopt(GroupLayout next) {
+        layout = next;
+        router.reroute(proxies(next));
+        if (!next.splits().isEmpty() && !isChecking) {
+            isChecking = true;
+            node.schedule(CHECK_INTERVAL, this::check);
+        }
+    }
+
+    /** Returns the proxy for each slice. */
+    private List<ActorRef<Object>> proxies(GroupLayout of) {
+        List<ActorRef<Object>> bySlice = new ArrayList<>(EntityTypeKey.SLICES);
+        of.ranges()
+                .forEach(range -> bySlice.addAll(
+                        Collections.nCopies(range.endSlice() - range.firstSlice(), node.ref(range.groupOf(key)))));
+        return bySlice;
+    }
+
+    /** Uses a committed layout if it is later than the known one. Ignored until the first query has succeeded. */
+    synchronized void offer(GroupLayout committed) {
+        GroupLayout known = layout;
+        if (known != null && committed.initialGroups() == known.initialGroups() && committed.isAfter(known)) {
+            adopt(committed);
+        }
+    }
+
+    /** Returns the current layout, as confirmed by the leader of the first group. */
+    CompletionStage<GroupLayout> refresh() {
+        return layout().thenCompose(before -> reader.read(
+                        Consistency.linearizable(), !before.splits().isEmpty())
+                .thenApply(confirmed -> onConfirmed(before, confirmed)));
+    }
+
+    /** A confirmed layout can be earlier than one that was known before the query only after a restore. */
+    private synchronized GroupLayout onConfirmed(GroupLayout before, GroupLayout confirmed) {
+        if (before.equals(layout) && !confirmed.equals(before) && confirmed.initialGroups() > 0) {
+            adopt(confirmed);
+        } else {
+            offer(confirmed);
+        }
+        return layout().join();
+    }
+
+    /** Returns the layout after asking the nearest replica for news, which needs no leader. */
+    CompletionStage<GroupLayout> refreshLocally() {
+        return layout().thenCompose(before -> reader.read(
+                        Consistency.local(), !before.splits().isEmpty())
+                .thenCompose(read -> {
+                    offer(read);
+                    return read.equals(before) || read.isAfter(before) ? layout() : refresh();
+                }));
+    }
+
+    private void check() {
+        refreshLocally().whenComplete((done, failure) -> node.schedule(CHECK_INTERVAL, this::check));
+    }
+
+    private void failed(CompletableFuture<GroupLayout> query, Throwable failure) {
         Throwable cause = causeOf(failure);
         ReplicationException reason = cause instanceof ReplicationException known
                 ? known
                 : new ReplicationException.NotLeader(
                         "Cannot determine the number of groups of entity type " + key.name() + ": " + cause);
         synchronized (this) {
-            count = null; // First, so that new callers start a new query.
+            firstQuery = null; // First, so that new callers start a new query.
         }
         query.completeExceptionally(reason);
         if (router.fail(reason)) {
-            system.scheduler().scheduleOnce(RETRY_DELAY, this::startQuery, system.executionContext());
+            node.schedule(RETRY_DELAY, this::startQuery);
         }
     }
 
-    private static Throwable causeOf(Throwable failure) {
+    static Throwable causeOf(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
@@ -135,96 +184,172 @@ final class EntityTypeRouter {
         return cause;
     }
 
-    /**
-     * Reads the number of groups from any member of the first group, without needing a leader; 0 if it is not set yet.
-     */
-    private CompletionStage<Integer> readCount() {
-        return readCount(Consistency.local());
+    /** Returns whether a request was refused because of a split. */
+    static boolean isMoved(Throwable failure) {
+        return causeOf(failure) instanceof ReplicationException.Rejected rejected
+                && SlicesMovedException.isMessage(rejected.getMessage());
     }
 
-    /**
-     * Reads the number of groups, and returns 0 only if the leader confirms it, because the local replica may be stale
-     * or may have lost its data.
-     */
-    CompletionStage<Integer> readConfirmedCount() {
-        return readCount()
-                .thenCompose(groups ->
-                        groups > 0 ? CompletableFuture.completedFuture(groups) : readCount(Consistency.lease()));
-    }
-
-    private CompletionStage<Integer> readCount(Consistency consistency) {
-        return CompletionStageConverter.of(
-                system,
-                Raft.get(system)
-                        .<EntityCommand<?>, Integer>read(
-                                key.group(),
-                                consistency,
-                                replyTo -> new EntityCommand.GetGroups<>(false, replyTo),
-                                queryTimeout));
-    }
-
-    /** Reads the number of groups, and sets it if it is not set yet. */
-    private CompletionStage<Integer> readOrSetCount() {
-        return readCount()
-                .thenCompose(groups -> groups > 0
-                        ? CompletableFuture.completedFuture(groups)
-                        : CompletionStageConverter.of(
-                                system,
-                                AskPattern.<Object, Integer>ask(
-                                        firstGroup(),
-                                        replyTo -> new EntityCommand.GetGroups<>(true, replyTo),
-                                        queryTimeout,
-                                        system.scheduler())));
-    }
-
+    /** Returns the slice of the entity that a command is for; -1 if it is for a whole group. */
     private int sliceOf(Object command) {
         if (command instanceof ShardingEnvelope<?> envelope) {
             return key.sliceOf(envelope.entityId());
+        } else if (command instanceof EntityCommand.Delete<?> delete) {
+            return key.sliceOf(delete.entityId());
+        } else if (command instanceof EntityCommand.Erase<?> erase) {
+            return key.sliceOf(erase.entityId());
+        } else if (command instanceof EntityCommand.Import<?> batch) {
+            return key.sliceOf(batch.entityId());
         }
-        return command instanceof EntityCommand.Delete<?> delete ? key.sliceOf(delete.entityId()) : 0;
+        return command instanceof EntityCommand.ForgetImport<?> forget ? key.sliceOf(forget.entityId()) : -1;
+    }
+
+    /** Runs a read-only command on a replica of the entity's group. */
+    <T> CompletionStage<T> read(
+            String entityId,
+            Consistency consistency,
+            Function<ActorRef<T>, EntityCommand<?>> command,
+            Duration timeout) {
+        return ask(timeout, (known, remaining) -> {
+            int owner = known.ownerOf(key.sliceOf(entityId));
+            Consistency inGroup = consistency instanceof Consistency.After after
+                    ? consistencyIn(known, owner, after.token())
+                    : consistency;
+            return node.read(GroupLayout.nameOf(key, owner), inGroup, command, remaining);
+        });
+    }
+
+    private static Consistency consistencyIn(GroupLayout known, int owner, ReadToken token) {
+        int covered = 1 + token.others().size();
+        if (covered > known.ownerNumberBound()) {
+            // The token's writer knew of a later split. If it has moved this entity, the read is refused and retried.
+            return Consistency.linearizable();
+        }
+        // A group that the writer did not know of has inherited all its writes.
+        return Consistency.after(
+                owner >= covered && covered >= known.initialGroups() ? new ReadToken(0) : token.of(owner));
+    }
+
+    /** Returns a token with an index for each group number. */
+    CompletionStage<ReadToken> token(Duration timeout) {
+        return ask(timeout, (known, remaining) -> {
+            List<Integer> owners = known.everOwned(0, EntityTypeKey.SLICES - 1);
+            return all(IntStream.range(0, known.ownerNumberBound())
+                            .mapToObj(number -> owners.contains(number)
+                                    ? node.token(GroupLayout.nameOf(key, number), remaining)
+                                    : completedFuture(new ReadToken(0)))
+                            .toList())
+                    .thenApply(ReadToken::ofAll);
+        });
+    }
+
+    /** Counts the entities in all groups. */
+    CompletionStage<Integer> count(Duration timeout) {
+        return ask(
+                timeout,
+                (known, remaining) -> all(known.ranges().stream()
+                                .map(range -> node.<Integer>query(
+                                        range.groupOf(key),
+                                        Consistency.linearizable(),
+                                        replyTo -> range.isInitial()
+                                                ? new EntityCommand.Count<>(replyTo)
+                                                : new SplitCommand.CountSlices<>(range.endSlice(), replyTo),
+                                        remaining))
+                                .toList())
+                        .thenApply(counts ->
+                                counts.stream().mapToInt(Integer::intValue).sum()));
+    }
+
+    private static <T> CompletionStage<List<T>> all(List<? extends CompletionStage<T>> stages) {
+        List<CompletableFuture<T>> futures =
+                stages.stream().map(CompletionStage::toCompletableFuture).toList();
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 
     /**
-     * Runs a request once the number of groups is known.
+     * Runs a request that has no effect once the layout is known, and again if it is refused because of a split.
      *
-     * @param request receives that number and the remaining time
+     * @param request receives the layout and the remaining time
      * @return fails with the unwrapped cause, like an ask
      */
-    <T> CompletionStage<T> ask(Duration timeout, BiFunction<Integer, Duration, CompletionStage<T>> request) {
-        CompletableFuture<Integer> known = count;
-        if (known != null && hasSucceeded(known)) {
-            return unwrapFailure(known.thenCompose(groups -> request.apply(groups, timeout)));
+    <T> CompletionStage<T> ask(Duration timeout, BiFunction<GroupLayout, Duration, CompletionStage<T>> request) {
+        Request<T> running = new Request<>(timeout, request);
+        GroupLayout known = layout;
+        if (known != null) {
+            running.attempt(known);
+        } else {
+            // A query that started before this request is retried once.
+            boolean isShared = hasFirstQuery();
+            running.attemptWith(isShared ? layout().exceptionallyCompose(failure -> layout()) : layout());
         }
-        long startNanos = System.nanoTime();
-        CompletableFuture<Integer> inTime = known == null
-                ? count().copy()
-                : known.exceptionallyCompose(
-                        failure -> count()); // That query started before this request, so retry it.
-        system.scheduler()
-                .scheduleOnce(
-                        timeout,
-                        () -> inTime.completeExceptionally(
-                                new TimeoutException("Timed out after " + Durations.format(timeout)
-                                        + " while determining the number of groups of entity type " + key.name())),
-                        system.executionContext());
-        return unwrapFailure(inTime.thenCompose(groups -> request.apply(groups, remaining(timeout, startNanos))));
+        return running.result;
+    }
+
+    private synchronized boolean hasFirstQuery() {
+        return firstQuery != null;
+    }
+
+    private final class Request<T> {
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        private final long startNanos = node.nanoTime();
+        private final Duration timeout;
+        private final BiFunction<GroupLayout, Duration, CompletionStage<T>> request;
+
+        Request(Duration timeout, BiFunction<GroupLayout, Duration, CompletionStage<T>> request) {
+            this.timeout = timeout;
+            this.request = request;
+        }
+
+        private Duration remaining() {
+            return atLeastMinimum(timeout.minusNanos(node.nanoTime() - startNanos));
+        }
+
+        void attemptWith(CompletionStage<GroupLayout> query) {
+            CompletableFuture<GroupLayout> inTime = query.toCompletableFuture().copy();
+            node.schedule(
+                    remaining(),
+                    () -> inTime.completeExceptionally(
+                            new TimeoutException("Timed out after " + Durations.format(timeout)
+                                    + " while determining the number of groups of entity type " + key.name())));
+            var unused = inTime.whenComplete((known, failure) -> {
+                if (failure == null) {
+                    attempt(known);
+                } else {
+                    result.completeExceptionally(causeOf(failure));
+                }
+            });
+        }
+
+        void attempt(GroupLayout known) {
+            var unused = completedFuture(known)
+                    .thenCompose(used -> request.apply(used, remaining()))
+                    .whenComplete((reply, failure) -> {
+                        if (failure == null) {
+                            result.complete(reply);
+                        } else if (isMoved(failure)) {
+                            attemptWith(refresh().thenApply(next -> requireOther(known, next, failure)));
+                        } else {
+                            result.completeExceptionally(causeOf(failure));
+                        }
+                    });
+        }
+
+        /** The layout records a split before its cut, so a refusal with the current layout is final. */
+        private GroupLayout requireOther(GroupLayout used, GroupLayout current, Throwable refusal) {
+            if (current.equals(used)) {
+                throw new CompletionException(causeOf(refusal));
+            }
+            return current;
+        }
     }
 
     /** Returns the remainder of a timeout, but at least 1 ms. */
     static Duration remaining(Duration timeout, long startNanos) {
-        Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
-        return remaining.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : remaining;
+        return atLeastMinimum(timeout.minusNanos(System.nanoTime() - startNanos));
     }
 
-    private static <T> CompletionStage<T> unwrapFailure(CompletionStage<T> stage) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        stage.whenComplete((reply, failure) -> {
-            if (failure == null) {
-                result.complete(reply);
-            } else {
-                result.completeExceptionally(causeOf(failure));
-            }
-        });
-        return result;
+    private static Duration atLeastMinimum(Duration remaining) {
+        return remaining.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : remaining;
     }
 }

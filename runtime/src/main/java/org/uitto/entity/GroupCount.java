@@ -1,6 +1,8 @@
 package org.uitto.entity;
 
 import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand.GetGroups;
 import org.uitto.entity.EntityCommand.Ring;
 import org.uitto.entity.EntityEvent.Divided;
@@ -9,7 +11,7 @@ import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.Timers;
 
 /**
- * Fixes the number of groups of an entity type. The first group of the type has that number in its log: its leader
+ * Sets the initial number of groups of an entity type. The first group of the type has that number in its log: its leader
  * persists the configured value when it is first asked, or at once if the value is more than one. No caller is given a
  * number that is not in the log.
  */
@@ -19,7 +21,9 @@ final class GroupCount {
 
     private final EntityHostParameters setup;
     private final EffectFactory<EntityEvent, Entities> effects;
-    private boolean isReported;
+
+    /** The splits of the layout that was reported last; null before the first. */
+    private @Nullable List<Split> reported;
 
     GroupCount(EntityHostParameters setup, EffectFactory<EntityEvent, Entities> effects) {
         this.setup = setup;
@@ -51,12 +55,13 @@ final class GroupCount {
                 : effects.reply(query.replyTo(), entities.groups());
     }
 
-    /** Reports the slices of this group to the node, once, as soon as they are committed. */
+    /** Reports the layout to the node when it is committed, and whenever it changes. */
+    @SuppressWarnings("ReferenceEquality") // This runs for each commit, and a repeated report does no harm.
     void onCommitted(Entities entities) {
-        SliceRange range = entities.range();
-        if (range != null && !isReported) {
-            isReported = true;
-            setup.whenKnown().accept(range);
+        List<Split> splits = entities.splitState().splits();
+        if (entities.range() != null && splits != reported) {
+            reported = splits;
+            setup.onLayout().accept(entities.layout());
         }
     }
 

@@ -1,45 +1,46 @@
 package org.uitto.entity;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Recovery;
+import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.uitto.Raft;
 
 /**
- * Persists the number of groups of an entity type in this node's journal. A restarted node can then start all groups at
- * once, even if it is not a member of the first group and no member is reachable. Stops when there is nothing left to
- * write.
+ * Persists the layout of an entity type in this node's journal. A restarted node can then start all groups at once,
+ * even if it is not a member of the first group and no member is reachable. A layout without splits is stored as its
+ * number of groups, which every release can read.
  */
 final class GroupCountStore extends AbstractPersistentActor {
     private final String persistenceId;
-    private final IntConsumer whenRead;
-    private boolean isWritten;
+    private final Consumer<GroupLayout> whenRead;
 
-    private GroupCountStore(String persistenceId, IntConsumer whenRead) {
+    /** A single group is never written, because the first group always runs. */
+    private GroupLayout written = GroupLayout.of(1);
+
+    private GroupCountStore(String persistenceId, Consumer<GroupLayout> whenRead) {
         this.persistenceId = persistenceId;
         this.whenRead = whenRead;
     }
 
     /**
-     * Recovers the stored count of a type, and stores it if there is none. Call once per actor system.
+     * Recovers the stored layout of a type. Call once per actor system.
      *
-     * @param known completes with the count when it is known
-     * @param whenRead receives the previously stored count, if there is one
+     * @param whenRead receives the latest stored layout, if there is one
+     * @return stores a layout, unless it is stored already
      */
-    static void start(
-            ActorSystem<?> system, EntityTypeKey<?> key, CompletionStage<Integer> known, IntConsumer whenRead) {
+    static Consumer<GroupLayout> start(ActorSystem<?> system, EntityTypeKey<?> key, Consumer<GroupLayout> whenRead) {
         String persistenceId = persistenceId(system, key);
         var store = ((ExtendedActorSystem) Adapter.toClassic(system))
                 .systemActorOf(
                         Props.create(GroupCountStore.class, () -> new GroupCountStore(persistenceId, whenRead)),
                         "uitto-groups-of-" + key.group());
-        known.thenAccept(count -> store.tell(count, org.apache.pekko.actor.ActorRef.noSender()));
+        return layout -> store.tell(layout, org.apache.pekko.actor.ActorRef.noSender());
     }
 
     static String persistenceId(ActorSystem<?> system, EntityTypeKey<?> key) {
@@ -70,24 +71,27 @@ final class GroupCountStore extends AbstractPersistentActor {
     @Override
     public Receive createReceiveRecover() {
         return receiveBuilder()
-                .match(Integer.class, count -> {
-                    isWritten = true;
-                    whenRead.accept(count);
+                .match(Integer.class, count -> written = GroupLayout.of(count))
+                .match(GroupLayout.class, layout -> written = layout)
+                .match(RecoveryCompleted.class, completed -> {
+                    if (written.nextNumber() > 1) {
+                        whenRead.accept(written);
+                    }
                 })
                 .build();
     }
 
     @Override
     public Receive createReceive() {
-        return receiveBuilder().match(Integer.class, this::write).build();
+        return receiveBuilder().match(GroupLayout.class, this::write).build();
     }
 
-    /** A count of 1 is not stored, because the first group always runs. */
-    private void write(int count) {
-        if (isWritten || count == 1) {
-            getContext().stop(getSelf());
-        } else {
-            persist(count, done -> getContext().stop(getSelf()));
+    private void write(GroupLayout layout) {
+        boolean isFirst = written.nextNumber() == 1 && layout.nextNumber() > 1;
+        if (isFirst || layout.isAfter(written)) {
+            written = layout;
+            Object event = layout.splits().isEmpty() ? layout.initialGroups() : layout;
+            persist(event, done -> {});
         }
     }
 }

@@ -1,100 +1,187 @@
 package org.uitto.entity;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.internal.admin.SplitChecks.Participation;
+import org.uitto.replicated.Consistency;
 
 /**
- * Runs this node's replicas of the groups of an entity type: the first immediately, the others once their number is
- * known. Different settings therefore cannot make nodes host different groups. Members of the first group read the
- * number from its log, and other nodes query them. Each node then stores it on its own disk.
+ * Runs this node's replicas of the groups of an entity type: the first immediately, the others once the layout names
+ * them. Different settings therefore cannot make nodes host different groups. Members of the first group read the
+ * layout from its log, and other nodes poll them. Each node also stores it on its own disk. Thread-safe.
  */
 final class HostedEntityType<Command> {
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(5);
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
+    /** Bounds how long a split waits for a member that is not in the first group. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
     private final ActorSystem<?> system;
+    private final EntityNode node;
     private final Entity<Command, ?> entity;
-    private final EntityTypeRouter groups;
+    private final EntityTypeKey<Command> key;
+    private final EntityTypeRouter router;
     private final int configuredCount;
-    private final CompletableFuture<Integer> known = new CompletableFuture<>();
+    private final Handovers handovers = new Handovers();
+    private final SplitCoordinator coordinator;
+
+    // The fields below are guarded by this object's lock.
+    private final Set<Integer> running = new HashSet<>();
+    private GroupLayout layout = GroupLayout.of(0);
+    private Consumer<GroupLayout> store = stored -> {};
 
     /** Backs off while the type is unused, because each query wakes its quiescent first group. */
     private volatile Duration backoff = MIN_BACKOFF;
 
     /** Creates an instance without starting any replica. */
-    HostedEntityType(ActorSystem<?> system, Entity<Command, ?> entity, EntityTypeRouter groups) {
-        this.system = system;
+    HostedEntityType(Entity<Command, ?> entity, EntityTypeRouter router) {
+        this.node = router.node();
+        this.system = node.system();
         this.entity = entity;
-        this.groups = groups;
+        this.key = entity.typeKey();
+        this.router = router;
         this.configuredCount = entity.groups(system.settings().config());
+        this.coordinator = new SplitCoordinator(node, key);
     }
 
-    /** @param isFirst whether the type is started for the first time in this actor system */
-    void start(boolean isFirst) {
-        start(SliceRange.of(0, configuredCount), new EntityHostParameters(null, configuredCount, this::startOthers));
+    /**
+     * Starts the replicas that are not running.
+     *
+     * @param isFirst whether the type is started for the first time in this actor system
+     */
+    synchronized void start(boolean isFirst) {
         if (isFirst) {
-            GroupCountStore.start(system, entity.typeKey(), known, count -> startOthers(new SliceRange(0, count)));
+            store = node.layoutStore(key, this::onLayout);
         }
-        queryMembers();
+        start(
+                SliceRange.of(0, configuredCount),
+                new EntityHostParameters(
+                        null, configuredCount, this::onCommitted, coordinator::onLeadership, handovers));
+        running.clear();
+        startOthers();
+        if (isFirst) {
+            awaitFirstLayout();
+        }
     }
 
-    /** Retries until the count is known, from a member, this node's log or its stored count. */
-    private void queryMembers() {
-        if (known.isDone()) {
+    private void onCommitted(GroupLayout committed) {
+        onLayout(committed);
+        router.offer(committed);
+        coordinator.onLayout(committed);
+    }
+
+    private synchronized GroupLayout layout() {
+        return layout;
+    }
+
+    /** Retries until the number of groups is known, from a member, this node's log or its stored layout. */
+    private void awaitFirstLayout() {
+        if (layout().initialGroups() > 0) {
+            node.schedule(POLL_INTERVAL, this::poll);
             return;
         }
-        groups.readConfirmedCount().whenComplete((count, failure) -> {
-            if (failure == null && count > 0) {
-                startOthers(new SliceRange(0, count));
+        router.reader().readConfirmed().whenComplete((read, failure) -> {
+            if (failure == null && read.initialGroups() > 0) {
+                onLayout(read);
+                awaitFirstLayout();
             } else {
-                system.scheduler().scheduleOnce(backoff, this::queryMembers, system.executionContext());
+                node.schedule(backoff, this::awaitFirstLayout);
                 backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : backoff;
             }
         });
     }
 
-    private void start(SliceRange range, EntityHostParameters setup) {
-        ReplicatedActor<EntityCommand<Command>> actor =
-                ReplicatedActor.of(range.groupOf(entity.typeKey()), () -> entity.host(system, setup));
-        boolean isRoundRobin = range.groups() > 1 && !system.settings().config().getBoolean("uitto.leaders.spread");
-        int leaderIndex =
-                entity.typeKey().name().hashCode() + range.number(); // Different types start at different nodes.
-        Raft.get(system).start(isRoundRobin ? actor.withLeaderInTurn(leaderIndex) : actor);
+    private void poll() {
+        node.checks().participation(key.group()).thenCompose(this::readIfNeeded).whenComplete((read, failure) -> {
+            if (failure == null) {
+                onLayout(read);
+                router.offer(read);
+            }
+            node.schedule(POLL_INTERVAL, this::poll);
+        });
     }
 
-    private void startOthers(SliceRange first) {
-        int count = first.groups();
-        if (!known.complete(count)) {
-            if (known.join() != count) {
-                system.log()
-                        .error(
-                                "Entity type {} has {}, but this node runs {}, the number that it stored in its journal earlier. If you recreated the type, also delete {} from the journal, and restart this node.",
-                                entity.typeKey().name(),
-                                formatCount(count),
-                                formatCount(known.join()),
-                                GroupCountStore.persistenceId(system, entity.typeKey()));
-            }
-            return;
-        }
-        if (count != configuredCount) {
+    /** A node that was removed while it was down still counts itself a member, so without a leader it trusts no local read. */
+    private CompletionStage<GroupLayout> readIfNeeded(Participation participation) {
+        GroupLayout known = layout();
+        return participation == Participation.FOLLOWING
+                ? completedFuture(known)
+                : router.reader()
+                        .read(
+                                participation == Participation.NONE ? Consistency.local() : Consistency.lease(),
+                                !known.splits().isEmpty());
+    }
+
+    private synchronized void onLayout(GroupLayout next) {
+        int initialGroups = layout.initialGroups();
+        int count = next.initialGroups();
+        if (count > 0 && initialGroups > 0 && count != initialGroups) {
             system.log()
                     .error(
-                            "{}: entity type {} cannot be changed to {}. It has {}, which was fixed when it was created and"
-                                    + " cannot change while its data exists. Nothing has changed, and the entities remain available. Use"
-                                    + " Entity.withGroups({}), or the same value in the setting, on this node.",
-                            entity.groupCountOrigin(system.settings().config()),
+                            "Entity type {} has {}, but this node runs {}, the number that it stored in its journal earlier. If you recreated the type, also delete {} from the journal, and restart this node.",
                             entity.typeKey().name(),
-                            formatCount(configuredCount),
                             formatCount(count),
-                            count);
+                            formatCount(initialGroups),
+                            GroupCountStore.persistenceId(system, entity.typeKey()));
+        } else if (count > 0 && (initialGroups == 0 || next.isAfter(layout))) {
+            if (initialGroups == 0 && count != configuredCount) {
+                logMismatch(count);
+            }
+            layout = next;
+            store.accept(next);
+            startOthers();
         }
-        for (int number = 1; number < count; number++) {
-            SliceRange range = new SliceRange(number, count);
-            start(range, new EntityHostParameters(range, count, known -> {}));
+    }
+
+    private void logMismatch(int count) {
+        system.log()
+                .error(
+                        "{}: entity type {} cannot be changed to {}. It has {}, which was fixed when it was created and"
+                                + " changes only by \"uitto split\". Nothing has changed, and the entities remain available. Use"
+                                + " Entity.withGroups({}), or the same value in the setting, on this node.",
+                        entity.groupCountOrigin(system.settings().config()),
+                        key.name(),
+                        formatCount(configuredCount),
+                        formatCount(count),
+                        count);
+    }
+
+    private void startOthers() {
+        for (int number = 1; number < layout.nextNumber(); number++) {
+            boolean isCancelled =
+                    number >= layout.initialGroups() && splitOf(number).phase() == Split.Phase.CANCELLED;
+            if (isCancelled && running.remove(number)) {
+                node.stop(GroupLayout.nameOf(key, number));
+            } else if (!isCancelled && running.add(number)) {
+                SliceRange range = layout.originalRangeOf(number);
+                start(range, new EntityHostParameters(range, range.groups(), any -> {}, isLeader -> {}, handovers));
+            }
         }
+    }
+
+    private Split splitOf(int number) {
+        return layout.splits().get(number - layout.initialGroups());
+    }
+
+    private void start(SliceRange range, EntityHostParameters setup) {
+        ReplicatedActor<EntityCommand<Command>> actor =
+                ReplicatedActor.of(range.groupOf(key), () -> entity.host(system, setup));
+        boolean isSplitOff = range.number() >= range.groups();
+        if (isSplitOff) {
+            actor = actor.withInitialAddresses(splitOf(range.number()).members());
+        }
+        boolean isRoundRobin = (range.groups() > 1 || isSplitOff)
+                && !system.settings().config().getBoolean("uitto.leaders.spread");
+        int leaderIndex = key.name().hashCode() + range.number(); // Different types start at different nodes.
+        node.start(isRoundRobin ? actor.withLeaderInTurn(leaderIndex) : actor);
     }
 
     private static String formatCount(int count) {

@@ -1,39 +1,41 @@
 package org.uitto.entity;
 
 /**
- * The contiguous slices that one group of an entity type hosts. The sizes of the groups' ranges differ by at most one.
+ * The contiguous slices that one group of an entity type hosts.
  *
- * @param number the 0-based index of the group
- * @param groups the number of groups
+ * @param number the 0-based number of the group
+ * @param groups the number of groups that the type was created with
+ * @param endSlice the end of the range, exclusive
  */
-record SliceRange(int number, int groups) {
+record SliceRange(int number, int groups, int firstSlice, int endSlice) {
     /** The range of a type with a single group. */
     static final SliceRange ALL = new SliceRange(0, 1);
 
-    /** Returns the range that contains {@code slice}. */
+    /** Creates the range of an initial group. The sizes of these ranges differ by at most one. */
+    SliceRange(int number, int groups) {
+        this(number, groups, number * EntityTypeKey.SLICES / groups, (number + 1) * EntityTypeKey.SLICES / groups);
+    }
+
+    /** Returns the initial range that contains {@code slice}. */
     static SliceRange of(int slice, int groups) {
         return new SliceRange(((slice + 1) * groups - 1) / EntityTypeKey.SLICES, groups);
     }
 
-    int firstSlice() {
-        return number * EntityTypeKey.SLICES / groups;
+    /** Returns whether the group has neither been split nor resulted from a split. */
+    boolean isInitial() {
+        return number < groups && equals(new SliceRange(number, groups));
     }
 
-    /** Returns the end of the range, exclusive. */
-    int endSlice() {
-        return (number + 1) * EntityTypeKey.SLICES / groups;
+    SliceRange endingAt(int newEndSlice) {
+        return new SliceRange(number, groups, firstSlice, newEndSlice);
     }
 
     boolean contains(int slice) {
         return slice >= firstSlice() && slice < endSlice();
     }
 
-    /**
-     * Returns the group name. The first group's name does not depend on the number of groups, and no name can collide
-     * with another type's.
-     */
     String groupOf(EntityTypeKey<?> key) {
-        return number == 0 ? key.group() : "entities" + (number + 1) + "-" + key.name();
+        return GroupLayout.nameOf(key, number);
     }
 
     @Override

@@ -373,7 +373,15 @@ public final class LocalReplicaRunner {
                 settings.replica(),
                 node -> contacts.addressOf(node).map(ReplicaAddress::toString),
                 () -> memberAddresses(group, contacts),
-                notices -> raftBehavior(group, self, own, version.bootstrapWith(bootstrap), contacts, version, notices),
+                notices -> raftBehavior(
+                        group,
+                        self,
+                        own,
+                        version.bootstrapWith(bootstrap),
+                        contacts,
+                        version,
+                        behavior instanceof NestedBehaviorHost host && host.inheritsState(),
+                        notices),
                 raftProps(),
                 ClusterClock.get(system)::millis,
                 new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),
@@ -461,6 +469,7 @@ public final class LocalReplicaRunner {
             Configuration bootstrap,
             GroupContacts contacts,
             AgreedProtocolVersion version,
+            boolean inheritsState,
             ActorRef<StateMachineNotification> stateMachine) {
         ActorRef<NodeHub.Message> hub = this.hub.orElseThrow();
         Optional<EventHistoryLossCheck> history = historyCheck(group);
@@ -481,7 +490,8 @@ public final class LocalReplicaRunner {
                         .and(version)
                         .and(history.isPresent() ? history.get() : RoleObserver.NONE)
                         .and(clusterLog.observer(self)),
-                index -> history.map(check -> check.isCopied(index)).orElse(true));
+                index -> history.map(check -> check.isCopied(index)).orElse(true),
+                inheritsState);
         Behavior<RaftInput> behavior = Behaviors.setup(context -> {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));
             return raftSetup.behaviorWithPermit(startPermitter.orElseThrow(), () -> awaitingStartPermit.remove(group));
@@ -513,6 +523,9 @@ public final class LocalReplicaRunner {
      * group.
      */
     private Configuration bootstrapConfiguration(ReplicaDefinition actor) {
+        if (actor.addresses().isPresent()) {
+            return bootstrapConfiguration(actor.addresses().get());
+        }
         Map<NodeId, Member> bootstrap = new TreeMap<>();
         settings.members().contacts().forEach((node, contact) -> {
             if (actor.members().isEmpty() || actor.members().contains(node)) {
@@ -527,6 +540,16 @@ public final class LocalReplicaRunner {
                             + bootstrap.keySet() + " of them are listed here. Add the others on every node.");
         }
         return bootstrap.isEmpty() ? Configuration.UNKNOWN : Configuration.of(bootstrap);
+    }
+
+    /** Only the nodes at these addresses bootstrap, so that a copy that was restored elsewhere never contacts them. */
+    private Configuration bootstrapConfiguration(Map<String, String> addresses) {
+        Map<NodeId, Member> members = new TreeMap<>();
+        addresses.forEach((node, address) -> members.put(new NodeId(node), Member.at(address)));
+        Member own = members.get(settings.node().orElseThrow());
+        return own != null && own.isAt(settings.self().orElseThrow().toString())
+                ? Configuration.of(members)
+                : Configuration.UNKNOWN;
     }
 
     private void publish(RoleChange changed) {

@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -15,10 +16,12 @@ import org.uitto.replicated.ReplicatedBehavior;
  * @param members the initial members; empty for all configured members
  * @param preferredNode the node that should lead, if any
  * @param leaderIndex the position of the group when leaders are assigned round-robin
+ * @param addresses the initial members as addresses by node id, if they do not come from the settings
  */
 public record ReplicaDefinition(
         GroupId group,
         Supplier<? extends ReplicatedBehavior<?, ?, ?>> factory,
         Set<NodeId> members,
         Optional<NodeId> preferredNode,
-        OptionalInt leaderIndex) {}
+        OptionalInt leaderIndex,
+        Optional<Map<String, String>> addresses) {}

@@ -107,7 +107,7 @@ public record RaftSettings(
     }
 
     /** Returns the settings that the rules need. */
-    ProtocolLimits limits() {
+    ProtocolLimits limits(boolean compactsFirstEntry) {
         return new ProtocolLimits(
                 electionTimeoutMin.toNanos(),
                 electionTimeoutMax.toNanos(),
@@ -116,7 +116,8 @@ public record RaftSettings(
                 maxInFlightMessages,
                 maxInFlightBytes,
                 retainedLogBytes,
-                lease.toNanos());
+                lease.toNanos(),
+                compactsFirstEntry);
     }
 
     public RaftSettings withLease(Duration newLease) {

@@ -23,6 +23,7 @@ import org.uitto.log.NodeId;
  * @param random generates election timeouts and ids
  * @param observer is called for each decision
  * @param isHistoryCopied see {@link org.uitto.core.NodeView#isHistoryCopied()}
+ * @param inheritsState whether the state at index 0 comes from another group
  */
 public record RaftSetup(
         GroupId group,
@@ -35,7 +36,36 @@ public record RaftSetup(
         LongSupplier clock,
         RandomGenerator random,
         RoleObserver observer,
-        LongPredicate isHistoryCopied) {
+        LongPredicate isHistoryCopied,
+        boolean inheritsState) {
+    /** Creates the setup of a group that starts with an empty state. */
+    public RaftSetup(
+            GroupId group,
+            NodeId self,
+            String contact,
+            Configuration configuration,
+            RaftSettings settings,
+            PeerTransport transport,
+            ActorRef<StateMachineNotification> stateMachine,
+            LongSupplier clock,
+            RandomGenerator random,
+            RoleObserver observer,
+            LongPredicate isHistoryCopied) {
+        this(
+                group,
+                self,
+                contact,
+                configuration,
+                settings,
+                transport,
+                stateMachine,
+                clock,
+                random,
+                observer,
+                isHistoryCopied,
+                false);
+    }
+
     /** Returns a copy with an additional observer. */
     RaftSetup withObserver(RoleObserver other) {
         return new RaftSetup(
@@ -49,7 +79,8 @@ public record RaftSetup(
                 clock,
                 random,
                 observer.and(other),
-                isHistoryCopied);
+                isHistoryCopied,
+                inheritsState);
     }
 
     /** Returns a Raft actor that waits for a start permit from {@code permitter}, and then runs {@code onPermit}. */

@@ -73,7 +73,7 @@ final class RoleContext {
                 setup.configuration(),
                 log,
                 peers.storages(),
-                setup.settings().limits(),
+                setup.settings().limits(setup.inheritsState()),
                 setup.clock().getAsLong(),
                 setup.isHistoryCopied());
         this.writes = new RaftLogWriter(log, peers.storages(), new WriteDispatcher());

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.uitto.kryo.ClassShapes;
@@ -30,6 +32,19 @@ public interface NestedBehaviorHost {
     default Iterator<?> timerCorrections(Object state) {
         return Collections.emptyIterator();
     }
+
+    /** Returns whether the group starts with a state from another group, instead of its empty state. */
+    default boolean inheritsState() {
+        return false;
+    }
+
+    /** Returns the state at index 0 of a group that {@linkplain #inheritsState inherits} it. It may never complete on this node. */
+    default CompletionStage<?> inheritedState() {
+        return new CompletableFuture<>();
+    }
+
+    /** Passes a committed state that is complete and not known to have diverged, so that another group may inherit from it. */
+    default void passOn(Object state) {}
 
     /** Returns the failure handling of its parts; empty if no part can fail alone. */
     default Optional<Failures> failures() {

@@ -105,6 +105,12 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
         }
     }
 
+    /** Delivers the state at index 0 of a group that inherits it from another. Local only. */
+    record StateInherited(Object state) implements ReplicaInput {}
+
+    /** Reminds a replica that it may still lack its inherited state. It sends this to itself. */
+    record CheckInheritedState() implements ReplicaInput {}
+
     /** The commands of a batch, as objects or serialized. */
     sealed interface CommandPayload {
         /** Returns the number of commands; at least 1. */

@@ -93,6 +93,13 @@ final class CommandQueue {
         return waiting.size();
     }
 
+    /** Returns the commands that are waiting or in flight. */
+    List<PendingCommand> pending() {
+        List<PendingCommand> all = new ArrayList<>(waiting);
+        sent.forEach(batch -> batch.addPendingTo(all));
+        return all;
+    }
+
     boolean isIdle() {
         return waiting.isEmpty() && sent.isEmpty();
     }

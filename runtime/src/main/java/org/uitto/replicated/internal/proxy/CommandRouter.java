@@ -1,11 +1,20 @@
 package org.uitto.replicated.internal.proxy;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.apache.pekko.actor.AutoReceivedMessage;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -15,47 +24,24 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
+import org.uitto.text.internal.Durations;
 import scala.runtime.BoxedUnit;
 
 /**
- * Routes commands to one of several replicated actors, on the sender's thread. Buffers commands until the destinations
- * are known, and then forwards them in arrival order. Thread-safe.
+ * Routes commands to one of several proxies, on the sender's thread. Buffers commands until the destinations are known,
+ * and while they change, so that each sender's commands with the same index stay in order. Thread-safe.
  */
 public final class CommandRouter {
     private static final String MAX_HELD = "uitto.proxy.max-waiting-commands";
+    private static final Duration REFRESH_RETRY_DELAY = Duration.ofMillis(200);
 
-    /** A buffered message and its arrival time. */
-    private record Held(Object message, long sinceNanos) {}
-
-    /** The destinations. If there are several, {@code indexOf} selects one for each command. */
-    private record Routes(List<ActorRef<Object>> actors, ToIntFunction<Object> indexOf) {
-        void send(Object message) {
-            if (actors.size() == 1) {
-                actors.get(0).tell(message);
-            } else if (message instanceof StreamedCommands run) {
-                sendParts(run);
-            } else {
-                actors.get(indexOf.applyAsInt(message)).tell(message);
-            }
-        }
-
-        private void sendParts(StreamedCommands run) {
-            List<Object> commands = run.commands();
-            int first = 0;
-            while (first < commands.size()) {
-                int index = indexOf.applyAsInt(commands.get(first));
-                int end = first + 1;
-                while (end < commands.size() && indexOf.applyAsInt(commands.get(end)) == index) {
-                    end++;
-                }
-                actors.get(index)
-                        .tell(new StreamedCommands(
-                                commands.subList(first, end), run.firstTicket() + first, run.stream()));
-                first = end;
-            }
-        }
-    }
+    /**
+     * A buffered message and its arrival time.
+     *
+     * @param refusedBy the proxy that has returned it; null if it was never sent
+     */
+    private record Held(
+            Object message, long sinceNanos, @Nullable ActorRef<Object> refusedBy) {}
 
     private final LongSupplier clockNanos;
     private final ActorSystem<?> system;
@@ -63,29 +49,55 @@ public final class CommandRouter {
     private final int maxHeld;
     private final Duration timeout;
     private final Runnable onHeld;
+    private final Supplier<? extends CompletionStage<?>> refresh;
     private final ActorRef<Object> ref;
-    private final Deque<Held> held = new ArrayDeque<>();
-    private boolean isTimeoutScheduled;
+    private final BiConsumer<@Nullable ActorRef<Object>, Object> sender = this::sendOrHold;
     private volatile @Nullable Routes routes;
+
+    // The fields below are guarded by this object's lock.
+    private final Deque<Held> held = new ArrayDeque<>();
+
+    /** The commands that proxies have returned. They are older than the held ones with the same index. */
+    private final Deque<Held> refused = new ArrayDeque<>();
+
+    /** The proxies that have reported refused commands since the last refresh started. */
+    private final Set<ActorRef<Object>> reporters = new LinkedHashSet<>();
+
+    private int drainCount;
+    private boolean isRefreshing;
+    private boolean isTimeoutScheduled;
+
+    /** Creates a router whose destinations never change. */
+    public CommandRouter(ActorSystem<?> system, String name, LongSupplier clockNanos, Runnable onHeld) {
+        this(system, name, clockNanos, onHeld, () -> CompletableFuture.completedFuture(name));
+    }
 
     /**
      * Creates a router that buffers all messages until {@link #open} is called.
      *
      * @param name used in error messages and in the path of {@link #ref}
      * @param clockNanos measures how long each command has waited
-     * @param onHeld runs when the buffer becomes non-empty
+     * @param onHeld runs when the buffer becomes non-empty before the router is open
+     * @param refresh called when a group has refused commands; completes after it has passed the current destinations
+     *     to {@link #reroute}
      */
-    public CommandRouter(ActorSystem<?> system, String name, LongSupplier clockNanos, Runnable onHeld) {
+    public CommandRouter(
+            ActorSystem<?> system,
+            String name,
+            LongSupplier clockNanos,
+            Runnable onHeld,
+            Supplier<? extends CompletionStage<?>> refresh) {
         this.clockNanos = clockNanos;
         this.system = system;
         this.name = name;
         this.maxHeld = system.settings().config().getInt(MAX_HELD);
         this.timeout = system.settings().config().getDuration("uitto.proxy.give-up-after");
         this.onHeld = onHeld;
+        this.refresh = refresh;
         LocalActorRef parent = (LocalActorRef) ((ExtendedActorSystem) Adapter.toClassic(system)).systemGuardian();
         this.ref = Adapter.toTyped(parent.underlying()
                 .addFunctionRef(
-                        (sender, message) -> {
+                        (from, message) -> {
                             tell(message);
                             return BoxedUnit.UNIT;
                         },
@@ -101,13 +113,103 @@ public final class CommandRouter {
      * Forwards the buffered messages, and all later ones.
      *
      * @param actors the destinations; at least one
-     * @param indexOf returns the index of a command's destination, if there are several
+     * @param indexOf returns the index of a command's destination, or -1 if it always goes to the first
      */
     public synchronized void open(List<ActorRef<Object>> actors, ToIntFunction<Object> indexOf) {
-        Routes found = new Routes(actors, indexOf);
-        held.forEach(each -> found.send(each.message()));
+        release(new Routes(actors, indexOf, new BitSet()));
+    }
+
+    /**
+     * Sets the destinations of an open router, which must be proxies, and as many as before. From the first call on,
+     * commands that a group refuses because of a split are routed again.
+     */
+    public synchronized void reroute(List<ActorRef<Object>> actors) {
+        Routes current = requireNonNull(routes);
+        for (ActorRef<Object> proxy : new LinkedHashSet<>(actors)) {
+            proxy.tell(new MovedCommands.Subscribe(current::isRoutable, () -> onMoved(proxy)));
+        }
+        change(current, actors);
+    }
+
+    /** Holds the commands whose destination differs from that in {@code earlier}, until their former proxies have drained. */
+    private void change(Routes earlier, List<ActorRef<Object>> actors) {
+        List<ActorRef<Object>> losers = earlier.losersTo(actors);
+        if (!losers.isEmpty()) {
+            routes = requireNonNull(routes).changedTo(actors, earlier);
+            drain(losers);
+        }
+    }
+
+    private void drain(List<ActorRef<Object>> proxies) {
+        drainCount += proxies.size();
+        proxies.forEach(proxy -> proxy.tell(new MovedCommands.Drain(messages -> onDrained(proxy, messages))));
+    }
+
+    private synchronized void onDrained(ActorRef<Object> proxy, List<Object> messages) {
+        long nowNanos = clockNanos.getAsLong();
+        messages.forEach(message -> refused.add(new Held(message, nowNanos, proxy)));
+        if (--drainCount == 0) {
+            release(requireNonNull(routes).released());
+        }
+    }
+
+    /** Sends the buffered commands, except those that would return to the proxy that has refused them. */
+    private void release(Routes next) {
+        List<Held> all = new ArrayList<>(refused);
+        all.addAll(held);
+        refused.clear();
         held.clear();
-        routes = found; // Set last, so that a sender that sees it cannot overtake buffered messages.
+        for (Held each : all) {
+            next.route(each.message(), (destination, message) -> {
+                if (requireNonNull(destination).equals(each.refusedBy())) {
+                    refused.add(each);
+                } else {
+                    destination.tell(message);
+                }
+            });
+        }
+        routes = next; // Set last, so that a sender that sees it cannot overtake buffered messages.
+        if (!refused.isEmpty()) {
+            ActorRef<Object> proxy = requireNonNull(refused.element().refusedBy());
+            system.scheduler().scheduleOnce(REFRESH_RETRY_DELAY, () -> retryRefused(proxy), system.executionContext());
+        }
+    }
+
+    private void retryRefused(ActorRef<Object> proxy) {
+        List<Object> expired;
+        synchronized (this) {
+            expired = takeExpired(refused);
+        }
+        ReplicationException reason = new ReplicationException.NotLeader("The entity has moved to another group, but "
+                + name + " did not report which within " + Durations.format(timeout) + " (uitto.proxy.give-up-after)");
+        expired.forEach(message -> SendFailure.failed(message, reason));
+        onMoved(proxy);
+    }
+
+    private void onMoved(ActorRef<Object> proxy) {
+        synchronized (this) {
+            reporters.add(proxy);
+        }
+        refreshIfDue();
+    }
+
+    private void refreshIfDue() {
+        List<ActorRef<Object>> proxies;
+        synchronized (this) {
+            if (isRefreshing || reporters.isEmpty()) {
+                return;
+            }
+            isRefreshing = true;
+            proxies = List.copyOf(reporters);
+            reporters.clear();
+        }
+        refresh.get().whenComplete((done, failure) -> {
+            synchronized (this) {
+                isRefreshing = false;
+                drain(proxies);
+            }
+            refreshIfDue();
+        });
     }
 
     /**
@@ -117,20 +219,16 @@ public final class CommandRouter {
      * @return whether commands remain buffered
      */
     public boolean fail(ReplicationException reason) {
-        List<Object> failed = new ArrayList<>();
+        List<Object> failed;
         @Nullable Held next;
         synchronized (this) {
-            long nowNanos = clockNanos.getAsLong();
+            failed = takeExpired(held);
             next = held.peek();
-            while (next != null && remainingNanos(next, nowNanos) <= 0) {
-                failed.add(held.remove().message());
-                next = held.peek();
-            }
             if (next != null && !isTimeoutScheduled) {
                 isTimeoutScheduled = true;
                 system.scheduler()
                         .scheduleOnce(
-                                Duration.ofNanos(remainingNanos(next, nowNanos)),
+                                Duration.ofNanos(Math.max(0, remainingNanos(next))),
                                 () -> onTimeout(reason),
                                 system.executionContext());
             }
@@ -139,8 +237,16 @@ public final class CommandRouter {
         return next != null;
     }
 
-    private long remainingNanos(Held message, long nowNanos) {
-        return message.sinceNanos() + timeout.toNanos() - nowNanos;
+    private List<Object> takeExpired(Deque<Held> queue) {
+        List<Object> expired = new ArrayList<>();
+        while (!queue.isEmpty() && remainingNanos(queue.element()) <= 0) {
+            expired.add(queue.remove().message());
+        }
+        return expired;
+    }
+
+    private long remainingNanos(Held message) {
+        return message.sinceNanos() + timeout.toNanos() - clockNanos.getAsLong();
     }
 
     private void onTimeout(ReplicationException reason) {
@@ -154,34 +260,56 @@ public final class CommandRouter {
         if (message instanceof AutoReceivedMessage) {
             return; // Messages such as PoisonPill must not stop the router.
         }
-        Routes known = routes;
-        if (known == null) {
+        Routes used = routes;
+        if (used == null) {
+            hold(message);
+            return;
+        }
+        used.route(message, sender);
+        if (routes != used) {
+            synchronized (
+                    this) { // The message may have arrived behind the drain, so this sender's next one must wait for
+                // another.
+                change(used, requireNonNull(routes).actors());
+            }
+        }
+    }
+
+    private void sendOrHold(@Nullable ActorRef<Object> destination, Object message) {
+        if (destination == null) {
             hold(message);
         } else {
-            known.send(message);
+            destination.tell(message);
         }
     }
 
     private void hold(Object message) {
-        int count;
+        List<Object> excess = new ArrayList<>();
+        boolean isFirst;
         synchronized (this) {
             Routes known = routes;
-            if (known != null) {
-                known.send(message);
-                return;
-            }
-            count = held.size();
-            if (count < maxHeld) {
-                held.add(new Held(message, clockNanos.getAsLong()));
+            isFirst = known == null && held.isEmpty();
+            BiConsumer<@Nullable ActorRef<Object>, Object> holder = (destination, part) -> {
+                if (destination != null) {
+                    destination.tell(part);
+                } else if (held.size() < maxHeld) {
+                    held.add(new Held(part, clockNanos.getAsLong(), null));
+                } else {
+                    excess.add(part);
+                }
+            };
+            if (known == null) {
+                holder.accept(null, message);
+            } else {
+                known.route(message, holder);
             }
         }
-        if (count == 0) {
+        if (isFirst) {
             onHeld.run();
-        } else if (count >= maxHeld) {
-            SendFailure.failed(
-                    message,
-                    new ReplicationException.Overloaded("The router of " + name + " is overloaded: " + count
-                            + " commands are already buffered (" + MAX_HELD + ")"));
         }
+        excess.forEach(part -> SendFailure.failed(
+                part,
+                new ReplicationException.Overloaded("The router of " + name + " is overloaded: " + maxHeld
+                        + " commands are already buffered (" + MAX_HELD + ")")));
     }
 }

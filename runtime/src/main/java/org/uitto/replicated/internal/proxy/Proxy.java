@@ -72,6 +72,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final ValueCodec codec;
     private final LeaderFinder leaders;
     private final CommandQueue commands;
+    private final MovedCommands moved;
     private final ReadQueue reads;
     private final RejectedCommandLogger rejections;
     /** The streams that have replies waiting to be flushed. */
@@ -94,6 +95,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         this.leaders = new LeaderFinder(setup.locator(), settings, returnAddress);
         LargeMessages messages = LargeMessages.get(context.getSystem());
         this.commands = new CommandQueue(setup.group(), settings, packer, returnAddress, messages);
+        this.moved = new MovedCommands(commands);
         this.reads = new ReadQueue(
                 setup.locator(),
                 settings,
@@ -128,6 +130,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessage(GetToken.class, this::onGetToken)
                 .onMessage(SessionUnknown.class, this::onSessionUnknown)
                 .onMessage(TracedCommand.class, this::onTracedCommand)
+                .onMessage(MovedCommands.Request.class, this::onRouterRequest)
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .onMessageEquals(RefreshMembers.INSTANCE, this::onRefreshMembers)
                 .onMessageEquals(GracePeriodOver.INSTANCE, this::onGracePeriodOver)
@@ -137,7 +140,13 @@ public final class Proxy extends AbstractBehavior<Object> {
     private static boolean isCommand(Object message) {
         return !(message instanceof ProxyInput)
                 && !(message instanceof ReadOnlyRequest)
-                && !(message instanceof TracedCommand);
+                && !(message instanceof TracedCommand)
+                && !(message instanceof MovedCommands.Request);
+    }
+
+    private Behavior<Object> onRouterRequest(MovedCommands.Request request) {
+        moved.handle(request);
+        return this;
     }
 
     private Behavior<Object> onCommand(Object command) {
@@ -173,9 +182,11 @@ public final class Proxy extends AbstractBehavior<Object> {
         return this;
     }
 
+    /** Passes on the outcomes of the commands that have left the queue. */
     private void flushStreams() {
         streamsToFlush.forEach(ReplyHandler.Stream::flush);
         streamsToFlush.clear();
+        moved.check();
     }
 
     private boolean checkCapacity(ReplyHandler replyHandler) {
@@ -345,7 +356,12 @@ public final class Proxy extends AbstractBehavior<Object> {
                 leaders.forgetUpTo(command.term());
                 retries.add(command);
             }
-            case REJECTED -> command.replyHandler().failed(new ReplicationException.Rejected(failed.message()));
+            case REJECTED -> {
+                boolean isRead = command.session() == 0;
+                if (isRead || !moved.keeps(command, failed.message())) {
+                    command.replyHandler().failed(new ReplicationException.Rejected(failed.message()));
+                }
+            }
             case OVERLOADED -> {
                 command.notHandled();
                 if (command.isInDoubt()) { // An earlier leader may have handled it.

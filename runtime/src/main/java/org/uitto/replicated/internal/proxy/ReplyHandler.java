@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.PromiseActorRef;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.protocol.StreamedCommandResults;
 
@@ -32,6 +33,11 @@ public interface ReplyHandler {
     /** Returns the command's trace context; see {@link CommandTraceContexts}. */
     default byte[] context() {
         return NO_CONTEXT;
+    }
+
+    /** Returns the message with which another proxy takes over the command, and reports its outcome to the same caller. */
+    default Object redirect(Object command) {
+        return command;
     }
 
     /** Returns a handler for the reply-to reference of {@code command}. */
@@ -81,6 +87,11 @@ public interface ReplyHandler {
                 @Override
                 public void failed(ReplicationException reason) {
                     add(new StreamedCommandResults.Failure(ticket, reason));
+                }
+
+                @Override
+                public Object redirect(Object command) {
+                    return new StreamedCommands(List.of(command), ticket, stream);
                 }
             };
         }

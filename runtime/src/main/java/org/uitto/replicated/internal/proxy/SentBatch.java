@@ -1,7 +1,9 @@
 package org.uitto.replicated.internal.proxy;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +122,10 @@ final class SentBatch {
             }
         }
         return taken;
+    }
+
+    void addPendingTo(List<PendingCommand> all) {
+        Arrays.stream(commands).filter(Objects::nonNull).forEach(all::add);
     }
 
     /** Removes and returns all pending commands. */

@@ -43,6 +43,12 @@ record TracedCommand(Object command, Call call) implements NoSerializationVerifi
             }
 
             @Override
+            public Object redirect(Object command) {
+                call.ended(Optional.of(new ReplicationException.Rejected("The entity has moved to another group")));
+                return replyHandler.redirect(command);
+            }
+
+            @Override
             public byte[] context() {
                 return call.context();
             }

@@ -17,26 +17,26 @@ final class ReadEndpoint<Command, Event, State> {
     private final WaitingReads<Command, Event, State> waiting;
     private final CommittedState<Event, State> applied;
     private final CommandEndpoint<Command, Event, State> commands;
-    private final BooleanSupplier isNonMember;
+    private final BooleanSupplier lacksState;
     private final StateRepair repair;
     private final ActorRef<RaftInput> raft;
 
     /**
      * @param waiting holds the accepted reads
      * @param commands knows whether this node is the leader
-     * @param isNonMember whether the node is not a member, so that its state is no longer updated
+     * @param lacksState whether the node has no state yet, or is not a member, so that its state is no longer updated
      */
     ReadEndpoint(
             WaitingReads<Command, Event, State> waiting,
             CommittedState<Event, State> applied,
             CommandEndpoint<Command, Event, State> commands,
-            BooleanSupplier isNonMember,
+            BooleanSupplier lacksState,
             StateRepair repair,
             ActorRef<RaftInput> raft) {
         this.waiting = waiting;
         this.applied = applied;
         this.commands = commands;
-        this.isNonMember = isNonMember;
+        this.lacksState = lacksState;
         this.repair = repair;
         this.raft = raft;
     }
@@ -60,7 +60,7 @@ final class ReadEndpoint<Command, Event, State> {
      */
     private boolean mustRedirect() {
         return commands.leadership() == null
-                && (isNonMember.getAsBoolean()
+                && (lacksState.getAsBoolean()
                         || repair.redirectsReads(commands.leader().isPresent())
                         || applied.skipped().isBehind()
                         || applied.isBroken());

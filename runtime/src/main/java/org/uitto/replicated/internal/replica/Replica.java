@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -115,6 +116,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private final StateRepair repair;
     private final ClockCorrection<Command> clockCorrection;
     private final StatusReporter<Event, State> statuses;
+    private final InitialStateGate gate;
 
     private Replica(
             ActorContext<ReplicaInput> context,
@@ -162,9 +164,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 new AdminRequestHandler(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
         this.outdatedLeader = new OldVersionLeaderStepDown(setup.self(), applied, raft, context);
         this.repair = newStateRepair(context);
-        this.reads = newReadEndpoint(overloaded);
-
         Runnable requestRaftStatus = () -> raft.tell(new GetStatus(raftStatus));
+        this.gate = new InitialStateGate(setup, behavior, context, raft, requestRaftStatus);
+        this.reads = newReadEndpoint(overloaded);
         this.statuses = new StatusReporter<>(context, requestRaftStatus, applied, snapshots, repair, outdatedLeader);
         this.comparison = new StateComparison(setup.self(), comparisonSetup(own, requestRaftStatus), applied, context);
 
@@ -213,7 +215,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                         overloaded),
                 applied,
                 commands,
-                setup.isNonMember(),
+                () -> gate.isClosed() || setup.isNonMember().getAsBoolean(),
                 repair,
                 raft);
     }
@@ -266,7 +268,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     @Override
     public Receive<ReplicaInput> createReceive() {
         return newReceiveBuilder()
-                .onMessage(FromRaft.class, message -> message.notice().accept(this))
+                .onMessage(FromRaft.class, message -> onNotice(message.notice()))
                 .onMessage(CommandBatch.class, handling(commands::handle))
                 .onMessage(OpenSession.class, handling(commands::openSession))
                 .onMessage(GetReadIndex.class, handling(commands::requestReadIndex))
@@ -288,6 +290,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(RetryOutdatedTransfer.class, handling(this::onRetryOutdatedTransfer))
                 .onMessage(TimerFired.class, handling(this::onTimerFired))
                 .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(tick -> onClockCorrection()))
+                .onMessage(ReplicaInput.StateInherited.class, this::onStateInherited)
+                .onMessage(ReplicaInput.CheckInheritedState.class, handling(check -> gate.onCheck()))
                 .onMessage(StopReplica.class, stop -> onStop())
                 .onSignal(PostStop.class, handling(stopped -> snapshots.stop()))
                 .build();
@@ -299,6 +303,24 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             handler.accept(message);
             return this;
         };
+    }
+
+    private Behavior<ReplicaInput> onNotice(StateMachineNotification notice) {
+        return gate.isClosed() ? handleAll(gate.filter(notice)) : notice.accept(this);
+    }
+
+    private Behavior<ReplicaInput> onStateInherited(ReplicaInput.StateInherited inherited) {
+        if (!gate.isClosed()) {
+            return this;
+        }
+        applied.inherit(inherited.state());
+        return handleAll(gate.open());
+    }
+
+    /** Handles notices that the gate has released. None stops the replica, because it has handled no command yet. */
+    private Behavior<ReplicaInput> handleAll(List<StateMachineNotification> notices) {
+        notices.forEach(notice -> notice.accept(this));
+        return this;
     }
 
     private boolean holdsCommands() {
@@ -406,6 +428,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         updateLineage();
         events.applied();
         reads.onStateChanged();
+        if (behavior instanceof NestedBehaviorHost host
+                && applied.skipped().isEmpty()
+                && repair.error().isEmpty()) {
+            host.passOn(applied.state());
+        }
     }
 
     /** Logs data that this node's classes cannot represent, once for each omission. */
@@ -513,6 +540,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private void onComparison(StateComparisonMessage message) {
+        if (gate.takesOffer(message)) {
+            return;
+        }
         message.dispatch(comparison, repair);
         if (!holdsCommands()) {
             commands.handleHeld();
@@ -638,6 +668,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private void onRaftStatus(GroupStatus status) {
+        gate.onRaftStatus(status);
         comparison.onStatus(status);
         statuses.onRaftStatus(status);
     }

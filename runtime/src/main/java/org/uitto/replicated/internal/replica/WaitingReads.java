@@ -13,6 +13,7 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
@@ -183,6 +184,8 @@ final class WaitingReads<Command, Event, State> {
                                 + " would change the state, so it cannot be used in a read. Send it with ask");
             }
             return serve(batch, number, command, Inside.steps(effect));
+        } catch (SlicesMovedException e) {
+            return rejected(batch, number, String.valueOf(e.getMessage()));
         } catch (Throwable e) {
             return rejected(batch, number, "The read failed: " + ApplicationExceptionPolicy.describe(e));
         }

@@ -512,6 +512,12 @@ public final class CommittedState<Event, State> {
         return schemas;
     }
 
+    /** Replaces the empty state with one that the group has inherited. No entry may have been applied. */
+    @SuppressWarnings("unchecked")
+    public void inherit(Object inherited) {
+        state = (State) (failures == null ? inherited : failures.restored(inherited));
+    }
+
     /** Replaces the state and the sessions with those of a snapshot at {@code position}. */
     @SuppressWarnings("unchecked")
     public void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {

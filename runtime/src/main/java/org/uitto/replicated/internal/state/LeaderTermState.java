@@ -28,6 +28,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
@@ -310,6 +311,8 @@ public final class LeaderTermState<Command, Event, State> {
             } else {
                 awaitCommit(origin, effect, command);
             }
+        } catch (SlicesMovedException e) {
+            reject(origin, String.valueOf(e.getMessage()));
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             rejections.logRejection(command, "cannot be replicated", e);
             reject(origin, String.valueOf(e.getMessage()));

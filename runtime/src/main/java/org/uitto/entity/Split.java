@@ -1,0 +1,66 @@
+package org.uitto.entity;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
+import org.uitto.kryo.KryoSerializable;
+
+/**
+ * The move of the upper slices of one entity group to a new group. See {@code docs/internals/mechanisms/splitting.md}.
+ *
+ * @param number the 0-based number of the new group
+ * @param parent the number of the group that gives up the slices
+ * @param firstSlice the first slice that moves
+ * @param endSlice the end of the slices that move, exclusive
+ * @param members the initial members of the new group, as addresses by node id; empty once the split has ended
+ */
+@InternalApi
+public record Split(int number, int parent, int firstSlice, int endSlice, Phase phase, Map<String, String> members)
+        implements KryoSerializable {
+    /** The progress of a split, in order. */
+    public enum Phase {
+        /** The new group is bootstrapping. */
+        PLANNED,
+        /** The parent is committing the cut. The split can no longer be cancelled. */
+        CUTTING,
+        /** The new group serves, and its members take their first snapshots. */
+        CUT,
+        /** The parent is dropping its copy of the moved entities. */
+        RELEASING,
+        DONE,
+        /** The new group did not bootstrap, and nothing has moved. */
+        CANCELLED
+    }
+
+    public Split {
+        members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
+    }
+
+    /** Returns whether the split is neither done nor cancelled. */
+    public boolean isPending() {
+        return phase != Phase.DONE && phase != Phase.CANCELLED;
+    }
+
+    /** Returns whether the slices belong to the new group, or are certain to. */
+    public boolean isEffective() {
+        return phase != Phase.PLANNED && phase != Phase.CANCELLED;
+    }
+
+    Split in(Phase next) {
+        boolean hasEnded = next == Phase.DONE || next == Phase.CANCELLED;
+        return new Split(number, parent, firstSlice, endSlice, next, hasEnded ? Map.of() : members);
+    }
+
+    /** Returns whether {@code next} is this split in a phase that may follow the current one. */
+    boolean isFollowedBy(Split next) {
+        boolean isNextPhase = switch (phase) {
+            case PLANNED -> next.phase == Phase.CUTTING || next.phase == Phase.CANCELLED;
+            case CUTTING -> next.phase == Phase.CUT;
+            case CUT -> next.phase == Phase.RELEASING;
+            case RELEASING -> next.phase == Phase.DONE;
+            case DONE, CANCELLED -> false;
+        };
+        return isNextPhase && in(next.phase).equals(next);
+    }
+}

@@ -1,0 +1,14 @@
+package org.uitto.entity;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a group's state that concerns splits.
+ *
+ * @param splits all splits of the type; empty except in its first group
+ * @param handover the entities that this group gave up at its last cut, as they were then; null once they are released
+ */
+record SplitState(List<Split> splits, @Nullable Entities handover) {
+    static final SplitState NONE = new SplitState(List.of(), null);
+}

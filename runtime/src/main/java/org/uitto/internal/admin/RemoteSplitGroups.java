@@ -1,0 +1,66 @@
+package org.uitto.internal.admin;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.GroupStatus;
+
+/** Gives {@link SplitChecks} access to the replicas of a real cluster. */
+public final class RemoteSplitGroups implements SplitChecks.Groups {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final ActorSystem<?> system;
+    private final AdminClient adminClient;
+    private final LeaderSearch search;
+    private final Map<GroupId, ActorRef<ReplicaInput>> running;
+
+    /** @param running a live view of this node's replicas */
+    public RemoteSplitGroups(
+            ActorSystem<?> system,
+            AdminClient adminClient,
+            LeaderSearch search,
+            Map<GroupId, ActorRef<ReplicaInput>> running) {
+        this.system = system;
+        this.adminClient = adminClient;
+        this.search = search;
+        this.running = running;
+    }
+
+    @Override
+    public CompletionStage<Optional<GroupStatus>> leader(String group) {
+        return search.find(new GroupId(group), TIMEOUT).thenApply(leader -> leader.map(LeaderSearch.Leader::status));
+    }
+
+    @Override
+    public CompletionStage<GroupStatus> status(String group, String address) {
+        return adminClient.status(new GroupId(group), address, false, TIMEOUT).thenApply(ReplicaStatus::group);
+    }
+
+    @Override
+    public CompletionStage<Optional<GroupStatus>> local(String group) {
+        GroupId id = new GroupId(group);
+        ActorRef<ReplicaInput> replica = running.get(id);
+        return adminClient
+                .local(replica == null ? Map.of() : Map.of(id, replica), TIMEOUT)
+                .thenApply(node -> node.statuses().stream().findFirst().map(ReplicaStatus::group));
+    }
+
+    @Override
+    public void requestSnapshot(String group, String address) {
+        adminClient.ask(new GroupId(group), address, SnapshotOutcome.class, ReplicaInput.TakeSnapshot::new, TIMEOUT);
+    }
+
+    @Override
+    public CompletionStage<?> changeMembers(String group, MembershipChange change) {
+        return MembershipOperation.run(
+                system, adminClient, search, new GroupId(group), Optional.empty(), change, TIMEOUT.multipliedBy(5));
+    }
+}

@@ -1,0 +1,231 @@
+package org.uitto.internal.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.PeerStatus;
+
+/** Examines the Raft groups of a split: whether it can start, make its cut, and release its handover. Thread-safe. */
+public final class SplitChecks {
+    /** A member that has not replied for this long counts as down. */
+    private static final long MAX_SILENCE_MILLIS = 3_000;
+
+    /** The access to the replicas of all nodes. */
+    public interface Groups {
+        /** Returns the status of the leader; empty if none is found. */
+        CompletionStage<Optional<GroupStatus>> leader(String group);
+
+        /** Returns the status of the replica at {@code address}; fails if it does not reply. */
+        CompletionStage<GroupStatus> status(String group, String address);
+
+        /** Returns the status of this node's replica; empty if it has none or that does not reply. */
+        CompletionStage<Optional<GroupStatus>> local(String group);
+
+        /** Asks a replica to take a snapshot, without waiting for it. */
+        void requestSnapshot(String group, String address);
+
+        CompletionStage<?> changeMembers(String group, MembershipChange change);
+    }
+
+    /** The relation of this node to a group. */
+    public enum Participation {
+        /** It is a member and knows the leader, so it learns of all commits. */
+        FOLLOWING,
+        /** It is a member according to its log, but knows no leader. */
+        LEADERLESS,
+        NONE
+    }
+
+    private final Groups groups;
+
+    /** The first status of each replica that showed a compaction which was not known to be durable. */
+    private final Map<Map.Entry<GroupId, NodeId>, GroupStatus> compacting = new ConcurrentHashMap<>();
+
+    public SplitChecks(Groups groups) {
+        this.groups = groups;
+    }
+
+    public CompletionStage<Participation> participation(String group) {
+        return groups.local(group)
+                .thenApply(status -> status.filter(own -> own.configuration().isMember(own.node()))
+                        .map(own -> own.leader().isPresent() ? Participation.FOLLOWING : Participation.LEADERLESS)
+                        .orElse(Participation.NONE));
+    }
+
+    /**
+     * Returns the addresses of the parent's voters, by node id.
+     *
+     * @return empty while a group has no leader or the parent's members are changing; fails with an
+     *     {@link IllegalStateException} if a group is not upgraded or a voter is down
+     */
+    public CompletionStage<Optional<Map<String, String>>> membersForSplit(String firstGroup, String parent) {
+        return groups.leader(firstGroup).thenCombine(groups.leader(parent), (first, status) -> {
+            first.ifPresent(SplitChecks::requireThirdVersion);
+            status.ifPresent(SplitChecks::requireThirdVersion);
+            return first.flatMap(found -> status)
+                    .filter(leader -> !leader.configuration().isJoint()
+                            && leader.configuration().target().isEmpty())
+                    .map(SplitChecks::votersThatAreUp);
+        });
+    }
+
+    private static void requireThirdVersion(GroupStatus leader) {
+        if (leader.configuration().version() < ProtocolVersion.THIRD) {
+            throw new IllegalStateException("A split needs protocol version 3, but group " + leader.group()
+                    + " uses version " + leader.configuration().version()
+                    + ". Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
+        }
+    }
+
+    private static Map<String, String> votersThatAreUp(GroupStatus leader) {
+        Configuration members = leader.configuration();
+        List<NodeId> down = leader.peers().stream()
+                .filter(peer -> members.isVoter(peer.node())
+                        && !leader.quiescent()
+                        && peer.heardMillisAgo() > MAX_SILENCE_MILLIS)
+                .map(PeerStatus::node)
+                .toList();
+        if (!down.isEmpty()) {
+            throw new IllegalStateException("Group " + leader.group() + " cannot be split while its voters " + down
+                    + " do not reply, because a new group needs all its members. Start or replace them.");
+        }
+        Map<String, String> voters = new TreeMap<>();
+        members.voters()
+                .forEach(
+                        node -> voters.put(node.value(), members.contactOf(node).orElse("")));
+        return voters;
+    }
+
+    /**
+     * Returns whether the new group has bootstrapped on nodes that will all get its state from the parent. A group with a
+     * snapshot is not new, but left over from an earlier history of the type.
+     */
+    public CompletionStage<Boolean> isReadyForCut(String parent, String group) {
+        return groups.leader(parent)
+                .thenCombine(
+                        groups.leader(group),
+                        (from, to) -> from.isPresent()
+                                && to.isPresent()
+                                && to.get().log().snapshot().isEmpty()
+                                && isBootstrapped(to.get())
+                                && from.get()
+                                        .configuration()
+                                        .members()
+                                        .keySet()
+                                        .containsAll(to.get().configuration().voters()));
+    }
+
+    private static boolean isBootstrapped(GroupStatus leader) {
+        return leader.configurationIndex() > 0
+                && leader.commitIndex() >= leader.configurationIndex()
+                && leader.peers().stream()
+                        .allMatch(peer -> peer.matchIndex() >= leader.configurationIndex()
+                                && peer.standing() != PeerStatus.Standing.NEWCOMER
+                                && peer.standing() != PeerStatus.Standing.FORGETFUL);
+    }
+
+    /**
+     * Returns the members of a new group that could still need the handover, and asks them for snapshots. An empty list
+     * means that every present and future member has, or will get, a snapshot.
+     *
+     * @return fails with an {@link IllegalStateException} if the group has no leader, or its leader or members change
+     */
+    public CompletionStage<List<String>> membersWithoutSnapshot(String parent, String group) {
+        // The leader is checked first, and must still lead afterwards. It cannot have sent anyone a log without a
+        // snapshot in between.
+        return requireLeader(group)
+                .thenCompose(before -> unconfirmed(before).thenCompose(nodes -> {
+                    if (!isCompacted(before)) {
+                        return connect(parent, before).thenApply(done -> nodes);
+                    }
+                    return requireLeader(group).thenApply(after -> {
+                        if (after.term() != before.term()
+                                || after.configurationIndex() != before.configurationIndex()) {
+                            throw new IllegalStateException("The leader or the members of " + group + " are changing");
+                        } else if (nodes.isEmpty()) {
+                            compacting
+                                    .keySet()
+                                    .removeIf(replica -> replica.getKey().equals(after.group()));
+                        }
+                        return nodes;
+                    });
+                }));
+    }
+
+    private CompletionStage<GroupStatus> requireLeader(String group) {
+        return groups.leader(group)
+                .thenApply(leader ->
+                        leader.orElseThrow(() -> new IllegalStateException("Group " + group + " has no leader")));
+    }
+
+    private CompletionStage<List<String>> unconfirmed(GroupStatus leader) {
+        String group = leader.group().value();
+        CompletionStage<List<String>> all = completedFuture(List.of());
+        for (Map.Entry<NodeId, Member> member : leader.configuration().members().entrySet()) {
+            String address = member.getValue().contact().orElse("");
+            CompletionStage<GroupStatus> status =
+                    member.getKey().equals(leader.node()) ? completedFuture(leader) : groups.status(group, address);
+            all = all.thenCombine(
+                    status.handle((own, failure) ->
+                            own != null && own.node().equals(member.getKey()) && isDurablyCompacted(own)),
+                    (nodes, isCompacted) -> {
+                        if (isCompacted) {
+                            return nodes;
+                        }
+                        if (!compacting.containsKey(Map.entry(leader.group(), member.getKey()))) {
+                            groups.requestSnapshot(group, address);
+                        }
+
+                        List<String> more = new ArrayList<>(nodes);
+                        more.add(member.getKey().value());
+                        return more;
+                    });
+        }
+        return all;
+    }
+
+    /** Writes become durable in order, so the compaction is durable if no write is pending, or a later entry is durable. */
+    private boolean isDurablyCompacted(GroupStatus status) {
+        Map.Entry<GroupId, NodeId> replica = Map.entry(status.group(), status.node());
+        if (!isCompacted(status)) {
+            compacting.remove(replica);
+            return false;
+        }
+        GroupStatus first = compacting.merge(
+                replica, status, (earlier, now) -> earlier.incarnation() == now.incarnation() ? earlier : now);
+        return status.disk().writesUnderWay() == 0
+                || status.log().durableIndex() > first.lastLog().index();
+    }
+
+    private static boolean isCompacted(GroupStatus status) {
+        return status.log().base().index() > 0;
+    }
+
+    /** Adds the parent's leader to the new group as a learner if they share no node, because no member may have the state. */
+    private CompletionStage<?> connect(String parent, GroupStatus leader) {
+        return groups.leader(parent)
+                .thenCompose(from -> from.filter(status -> Collections.disjoint(
+                                status.configuration().members().keySet(),
+                                leader.configuration().members().keySet()))
+                        .flatMap(status -> status.configuration()
+                                .contactOf(status.node())
+                                .map(address -> MembershipChange.NONE.addingLearner(status.node(), Member.at(address))))
+                        .map(change -> groups.changeMembers(leader.group().value(), change)
+                                .thenApply(done -> true))
+                        .orElse(completedFuture(false)));
+    }
+}

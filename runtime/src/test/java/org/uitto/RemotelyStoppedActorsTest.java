@@ -88,7 +88,8 @@ class RemotelyStoppedActorsTest {
                 "/system/uitto-lasting",
                 "/system/uitto-leaders",
                 "/system/uitto-group-counter",
-                "/system/uitto-proxy-counter~v3",
+                "/system/uitto-proxy-counter~*",
+                "/system/uitto-batches~*",
                 "/system/pekko.persistence.journal.inmem",
                 "/system/pekko.persistence.no-snapshot-store",
                 "/system/Materializers",
@@ -152,7 +153,7 @@ class RemotelyStoppedActorsTest {
         ActorRef<Counter.Command> first = Raft.get(client).ref(Counter.Command.class, "counter");
         assertEquals(0, value(client, first));
 
-        sendPoisonPill(client, "/system/uitto-proxy-counter~v3");
+        sendPoisonPill(client, "/system/uitto-proxy-counter~*");
 
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (first.equals(Raft.get(client).ref(Counter.Command.class, "counter"))) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.AppendEntries;
+import org.uitto.core.PeerMessage.AppendEntriesReply;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.HeartbeatReply;
 import org.uitto.core.PeerMessage.Hello;
@@ -27,11 +29,14 @@ import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.node.NodeHub.Outgoing;
 import org.uitto.node.NodeHub.Quiesces;
 import org.uitto.node.NodeHub.Wakes;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.pieces.MessageBatching;
+import org.uitto.pieces.Route;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
@@ -42,7 +47,8 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  * selection, at all of its candidate addresses. Used by the group's Raft actor and by its snapshot actor.
  *
  * <p>Hello messages, and heartbeats that no request is waiting for, go through the {@link NodeHub}, batched with those
- * of other groups.
+ * of other groups. From protocol version 3 on, the other messages to a Raft actor are batched too, but without a
+ * delay; see {@link MessageBatching}.
  */
 @InternalApi
 public final class ArteryTransport implements PeerTransport {
@@ -52,11 +58,23 @@ public final class ArteryTransport implements PeerTransport {
     private final GroupId group;
     private final GroupContacts contacts;
     private final ActorRef<NodeHub.Message> hub;
-    private final Map<ReplicaAddress, ActorRef<RaftInput>> peers = new HashMap<>();
+    private final Map<ReplicaAddress, Peer> peers = new HashMap<>();
     private final Map<ReplicaAddress, ActorRef<SnapshotTransfer>> snapshots = new ConcurrentHashMap<>();
     private final Discovery discovery;
     private final LargeMessages messages;
     private final SnapshotChannelSelector snapshotChannels = new SnapshotChannelSelector();
+    private final IntSupplier agreedVersion;
+    private final Route batched;
+
+    /** The Raft actor of one incarnation of a peer. */
+    private static final class Peer {
+        final ActorRef<RaftInput> raft;
+        Route route = Route.DIRECT;
+
+        Peer(ActorRef<RaftInput> raft) {
+            this.raft = raft;
+        }
+    }
 
     /**
      * Describes the search for an existing group that precedes a bootstrap.
@@ -71,6 +89,7 @@ public final class ArteryTransport implements PeerTransport {
      *
      * @param contacts the addresses of its nodes
      * @param hub this node's hub
+     * @param agreedVersion the protocol version of the group
      */
     public ArteryTransport(
             ActorSystem<?> system,
@@ -78,7 +97,8 @@ public final class ArteryTransport implements PeerTransport {
             GroupId group,
             GroupContacts contacts,
             ActorRef<NodeHub.Message> hub,
-            Discovery discovery) {
+            Discovery discovery,
+            IntSupplier agreedVersion) {
         this.system = system;
         this.resolver = ActorRefResolver.get(system);
         this.members = members;
@@ -87,6 +107,8 @@ public final class ArteryTransport implements PeerTransport {
         this.hub = hub;
         this.discovery = discovery;
         this.messages = LargeMessages.get(system);
+        this.agreedVersion = agreedVersion;
+        this.batched = MessageBatching.get(system).routeFor(group.value());
     }
 
     /**
@@ -102,12 +124,29 @@ public final class ArteryTransport implements PeerTransport {
             GroupId group,
             GroupContacts contacts,
             ActorRef<NodeHub.Message> hub) {
-        this(system, members, group, contacts, hub, new Discovery(List.of(), () -> Duration.ZERO));
+        this(
+                system,
+                members,
+                group,
+                contacts,
+                hub,
+                new Discovery(List.of(), () -> Duration.ZERO),
+                () -> ProtocolVersion.FIRST);
     }
 
     @Override
     public void heardFrom(NodeId node, String address) {
         contacts.heardFrom(node, address);
+    }
+
+    /** Checks the peer's version too: one that is too old must still receive the configuration that makes it halt. */
+    @Override
+    public void onPeerVersion(NodeId node, int version) {
+        if (Math.min(version, agreedVersion.getAsInt()) >= ProtocolVersion.THIRD) {
+            contacts.addressOf(node)
+                    .filter(ReplicaAddress::isExact)
+                    .ifPresent(address -> peerAt(address).route = batched);
+        }
     }
 
     @Override
@@ -172,17 +211,25 @@ public final class ArteryTransport implements PeerTransport {
     private void send(ReplicaAddress address, PeerEnvelope envelope) {
         if (isBatchable(envelope.message())) {
             hub.tell(new Outgoing(address.contact(), envelope));
-        } else if (address.isExact() && envelope.message() instanceof AppendEntries entries) {
-            // Must not overtake a large, chunked AppendEntries: the follower would reject it.
-            messages.tellUrgently(
-                    peers.computeIfAbsent(address, this::peerAt),
-                    envelope,
-                    Math.toIntExact(EntryBatch.lengthBytesOf(entries.batches())),
-                    entries.lastIndex());
         } else if (address.isExact()) {
-            peers.computeIfAbsent(address, this::peerAt).tell(envelope);
+            send(peerAt(address), envelope);
         } else {
             sendToSelection(members.raftPath(group, address), envelope);
+        }
+    }
+
+    private void send(Peer peer, PeerEnvelope envelope) {
+        PeerMessage message = envelope.message();
+        if (message instanceof AppendEntries entries) {
+            // Must not overtake a large, chunked AppendEntries: the follower would reject it.
+            int lengthBytes = Math.toIntExact(EntryBatch.lengthBytesOf(entries.batches()));
+            messages.tellUrgently(peer.route, peer.raft, envelope, lengthBytes, entries.lastIndex());
+        } else if (message instanceof AppendEntriesReply
+                || message instanceof Heartbeat
+                || message instanceof HeartbeatReply) {
+            peer.route.tell(peer.raft, envelope, 0);
+        } else {
+            peer.route.tellNow(peer.raft, envelope); // Part of an election, or a snapshot offer of unknown size.
         }
     }
 
@@ -238,7 +285,8 @@ public final class ArteryTransport implements PeerTransport {
         return resolver.resolveActorRef(members.snapshotsPath(group, address));
     }
 
-    private ActorRef<RaftInput> peerAt(ReplicaAddress address) {
-        return resolver.resolveActorRef(members.raftPath(group, address));
+    private Peer peerAt(ReplicaAddress address) {
+        return peers.computeIfAbsent(
+                address, added -> new Peer(resolver.resolveActorRef(members.raftPath(group, added))));
     }
 }

@@ -28,7 +28,10 @@ public record ReplicaAddress(Contact contact, int start) {
     /**
      * Returns a random first incarnation number for a process, which is very unlikely to be close to that of another
      * process.
+     *
+     * @deprecated incarnation numbers come from {@link org.uitto.pieces.MessageBatching#nextIncarnation}
      */
+    @Deprecated
     public static int drawnStart(RandomGenerator random) {
         return 1 + random.nextInt(MAX_FIRST_INCARNATION);
     }

@@ -15,7 +15,7 @@ import org.uitto.pieces.PieceMessage.Ack;
 import org.uitto.pieces.PieceMessage.Chunk;
 
 /**
- * Registers the serializers of the chunking protocol, {@link PieceMessage}. Listed in {@code uitto.kryo.registrars}.
+ * Registers the serializers of the chunking protocol, {@link PieceMessage}, and of message batches. Listed in {@code uitto.kryo.registrars}.
  */
 @InternalApi
 public final class PieceRegistrar implements KryoRegistrar {
@@ -30,6 +30,8 @@ public final class PieceRegistrar implements KryoRegistrar {
         registrations.register(
                 Chunk.class, CHUNK, new ChunkSerializer(registrations.actorRefs(), registrations.limits()));
         registrations.register(Ack.class, ACK, new AckSerializer());
+        registrations.register(
+                MessageBatch.class, MessageBatchSerializer.ID, new MessageBatchSerializer(registrations.limits()));
     }
 
     private static final class ChunkSerializer extends ImmutableSerializer<Chunk> {

@@ -1,5 +1,6 @@
 /**
- * Chunking of messages that exceed the frame size of Pekko remoting. Other messages are interleaved with the chunks.
+ * Fits messages to the frames of Pekko remoting. Large messages are split into chunks, with which other messages are
+ * interleaved. Small messages of many groups are combined into batches.
  */
 @NullMarked
 package org.uitto.pieces;

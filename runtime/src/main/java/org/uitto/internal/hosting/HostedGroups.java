@@ -1,6 +1,5 @@
 package org.uitto.internal.hosting;
 
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,6 +25,7 @@ import org.uitto.internal.admin.Deadline;
 import org.uitto.log.GroupId;
 import org.uitto.node.Members;
 import org.uitto.node.ReplicaAddress;
+import org.uitto.pieces.MessageBatching;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
@@ -51,7 +51,6 @@ final class HostedGroups {
     private final Map<GroupId, Lifecycle> groups = new HashMap<>();
     private final Map<GroupId, ActorRef<Object>> forwarders =
             new HashMap<>(); // Forwarders live as long as the actor system.
-    private int nextIncarnation = ReplicaAddress.drawnStart(new SecureRandom());
 
     /** A running replica, with its pending stop and restart requests, if any. */
     private static final class Lifecycle {
@@ -120,7 +119,7 @@ final class HostedGroups {
 
     /** Each incarnation gets a new actor name; see {@link ReplicaAddress}. */
     private void spawn(GroupId group, IntFunction<Behavior<ReplicaInput>> behavior) {
-        int start = nextIncarnation++;
+        int start = MessageBatching.get(system).nextIncarnation(criticalActors::add);
         ActorRef<ReplicaInput> replica =
                 system.systemActorOf(behavior.apply(start), Members.replicaName(group, start), props);
         groups.put(group, new Lifecycle(replica));

@@ -479,7 +479,8 @@ public final class LocalReplicaRunner {
                 own.toString(),
                 bootstrap,
                 settings.raft(),
-                new ArteryTransport(system, settings.members(), group, contacts, hub, discovery(bootstrap)),
+                new ArteryTransport(
+                        system, settings.members(), group, contacts, hub, discovery(bootstrap), version::get),
                 stateMachine,
                 System::nanoTime,
                 new SplittableRandom(),

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -15,6 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
+import org.uitto.pieces.MessageBatching;
 import org.uitto.reach.Lookout;
 import org.uitto.reach.Misaddressed;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
@@ -32,7 +32,6 @@ public final class Proxies {
     private final Lookout reachability;
     private final Map<GroupId, ActorRef<Object>> proxies = new ConcurrentHashMap<>();
     private final Map<GroupId, KnownAddresses> contacts = new ConcurrentHashMap<>();
-    private final AtomicLong terminatedProxies = new AtomicLong();
 
     public Proxies(
             ActorSystem<?> system,
@@ -90,17 +89,11 @@ public final class Proxies {
                 new RemoteReplicas(system, settings, group, contactsOf(group), Optional.of(reachability));
         ProxySetup setup =
                 new ProxySetup(group.value(), replicas, settings.proxy(), System::nanoTime, UnaryOperator.identity());
-        long terminatedCount = terminatedProxies.get();
+        int incarnation = MessageBatching.get(system).nextIncarnation(criticalActors::add);
         ActorRef<Object> proxy = system.systemActorOf(
                 Proxy.create(setup),
-                ProxyMailbox.PROXY
-                        + group
-                        + (terminatedCount == 0 ? "" : "~" + terminatedCount)
-                        + ProxyAddress.READS_LINEAGE,
+                ProxyMailbox.PROXY + group + "~" + incarnation + ProxyAddress.READS_LINEAGE,
                 DispatcherSelector.fromConfig(settings.replicaDispatcher()).withMailboxFromConfig(ProxyMailbox.CONFIG));
-        return criticalActors.add(proxy, gone -> {
-            terminatedProxies.incrementAndGet();
-            proxies.remove(group, gone);
-        });
+        return criticalActors.add(proxy, gone -> proxies.remove(group, gone));
     }
 }

@@ -87,6 +87,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int ACCEPTS_CHUNKS = 1;
     private static final int HAS_LINEAGE = 2;
 
+    /** Implies both other flags, because the padding has no room for three bits. */
+    private static final int ACCEPTS_BATCHES = 4;
+
     /** Called when the actor system starts. */
     public ReplicatedKryoRegistrar() {}
 
@@ -214,7 +217,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                         (output, info) -> {
                             int flags = (info.acceptsChunks() ? ACCEPTS_CHUNKS : 0)
                                     | (info.lineage().isPresent() ? HAS_LINEAGE : 0);
-                            new NotedNumber(info.term(), flags).write(output);
+                            new NotedNumber(info.term(), info.acceptsBatches() ? ACCEPTS_BATCHES : flags).write(output);
                             StatusCodec.writeOptional(output, info.contact());
                             MembershipCodec.writeStrings(output, limits, info.members());
                             info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
@@ -225,10 +228,11 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                                     term.value(),
                                     StatusCodec.readOptional(input),
                                     MembershipCodec.readStrings(input, limits),
-                                    (term.note() & ACCEPTS_CHUNKS) != 0,
-                                    (term.note() & HAS_LINEAGE) != 0
+                                    (term.note() & (ACCEPTS_CHUNKS | ACCEPTS_BATCHES)) != 0,
+                                    (term.note() & (HAS_LINEAGE | ACCEPTS_BATCHES)) != 0
                                             ? Optional.of(LineageSerializer.read(input, limits))
-                                            : Optional.empty());
+                                            : Optional.empty(),
+                                    (term.note() & ACCEPTS_BATCHES) != 0);
                         }));
         registrations.register(
                 ChangeMembers.class,

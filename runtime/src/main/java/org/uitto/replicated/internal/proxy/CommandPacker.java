@@ -156,4 +156,11 @@ public final class CommandPacker {
             throw new CodecException("The command has " + lengthBytes + " bytes; " + maxSize.inWords());
         }
     }
+
+    /** Returns the serialized size of {@code payload}; 0 if it stays in this process. */
+    static int lengthBytesOf(CommandPayload payload) {
+        return payload instanceof SerializedCommands serialized
+                ? serialized.bytes().length()
+                : 0;
+    }
 }

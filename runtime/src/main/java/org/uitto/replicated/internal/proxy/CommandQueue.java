@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.pieces.Route;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -19,7 +20,6 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
-import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 
 /**
@@ -45,6 +45,11 @@ final class CommandQueue {
     private final ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
     private final List<SentBatch> sent = new ArrayList<>();
     private Optional<Long> session = Optional.empty();
+    private Route route = Route.DIRECT;
+
+    /** The route of the batches in flight. Another one waits for them, because it could overtake them. */
+    private Route routeOfSent = Route.DIRECT;
+
     private long latestTerm;
     private long nextNumber = 1;
     private long nextAttempt = 1;
@@ -84,6 +89,11 @@ final class CommandQueue {
         maxCommandSize = messages.atLeast(packer.limit());
     }
 
+    /** Sets the route to the leader. */
+    void useRoute(Route toLeader) {
+        route = toLeader;
+    }
+
     void add(PendingCommand command) {
         waiting.add(command);
     }
@@ -106,7 +116,7 @@ final class CommandQueue {
 
     /** Returns whether a batch can be sent, provided that a leader is known. */
     boolean canSend() {
-        return !waiting.isEmpty() && sent.size() < settings.maxBatchesInFlight();
+        return !waiting.isEmpty() && sent.size() < (route.equals(routeOfSent) ? settings.maxBatchesInFlight() : 1);
     }
 
     /** Returns whether enough commands can be sent that waiting for more would gain nothing. */
@@ -128,7 +138,7 @@ final class CommandQueue {
             send(leader, isLocal, term, session.get(), nowNanos);
         } else if (sessionRequest.isDue(nowNanos)) {
             sessionRequest.attempted(nowNanos);
-            leader.tell(new OpenSession(returnAddress));
+            route.tell(leader, new OpenSession(returnAddress), 0);
         }
     }
 
@@ -150,15 +160,17 @@ final class CommandQueue {
                 }
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 sent.add(batch);
+                routeOfSent = route;
                 BatchHeader header = new BatchHeader(
                         inSession, term, batch.attempt(), commands.get(0).number(), firstUnanswered(), isRetry, true);
                 CommandPayload payload = packed.get().payload();
-                int lengthBytes = payload instanceof SerializedCommands serialized
-                        ? serialized.bytes().length()
-                        : 0;
                 // Order matters, because a leader drops a batch that a later one has overtaken.
                 messages.tellInOrder(
-                        leader, new CommandBatch(returnAddress, header, payload), lengthBytes, batch.attempt());
+                        route,
+                        leader,
+                        new CommandBatch(returnAddress, header, payload),
+                        CommandPacker.lengthBytesOf(payload),
+                        batch.attempt());
             }
         }
     }

@@ -24,6 +24,7 @@ final class LeaderFinder {
     private Optional<KnownLeader> leader = Optional.empty();
     private long latestTerm;
     private boolean supportsChunking;
+    private boolean supportsBatching;
 
     LeaderFinder(ReplicaLocator locator, ProxySettings settings, ActorRef<ProxyInput> returnAddress) {
         this.locator = locator;
@@ -55,6 +56,9 @@ final class LeaderFinder {
             search.reset();
         }
         latestTerm = info.term();
+        // A follower may not know of the upgrade yet, but a replica without a lineage runs an earlier release.
+        supportsBatching =
+                info.acceptsBatches() || (supportsBatching && info.lineage().isPresent());
         leader = info.contact().map(contact -> new KnownLeader(info.term(), contact));
         return true;
     }
@@ -62,6 +66,11 @@ final class LeaderFinder {
     /** Returns whether the group has reported that it accepts chunked commands. */
     boolean supportsChunking() {
         return supportsChunking;
+    }
+
+    /** Returns whether the leader accepts message batches. */
+    boolean supportsBatching() {
+        return supportsBatching;
     }
 
     /** Forgets the known leader if its term is at most {@code term}. */
@@ -75,6 +84,7 @@ final class LeaderFinder {
     void leaveHistory() {
         latestTerm = 0;
         supportsChunking = false;
+        supportsBatching = false;
         forget();
     }
 

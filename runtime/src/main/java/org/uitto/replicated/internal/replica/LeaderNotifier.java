@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -17,23 +18,29 @@ final class LeaderNotifier {
     /** A generous limit; the oldest subscribers are evicted first. */
     private static final int MAX_PROXIES = 10_000;
 
-    /** Evicted proxies learn of chunking with their next request. */
-    private static final int MAX_AWAITING_CHUNKING = 1_000;
+    /** Evicted proxies learn of an upgrade with their next request. */
+    private static final int MAX_AWAITING_UPGRADE = 1_000;
 
     private final Set<ActorRef<ProxyInput>> proxies = new LinkedHashSet<>();
 
-    /** All proxies that have ever asked, until they are notified that the group accepts chunked messages. */
-    private final Set<ActorRef<ProxyInput>> awaitingChunking = new LinkedHashSet<>();
+    /** All proxies that have ever asked, until they are notified that the group accepts message batches. */
+    private final Set<ActorRef<ProxyInput>> awaitingUpgrade = new LinkedHashSet<>();
 
     private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
 
-    private boolean chunkingEnabled;
+    private final BiConsumer<ActorRef<ProxyInput>, LeaderInfo> sender;
+    private boolean isFullyUpgraded;
+
+    /** @param sender sends a notification, in order with the other messages to that proxy */
+    LeaderNotifier(BiConsumer<ActorRef<ProxyInput>, LeaderInfo> sender) {
+        this.sender = sender;
+    }
 
     /** Subscribes {@code proxy} to the next leader change. */
     void add(ActorRef<ProxyInput> proxy) {
         add(proxy, proxies, MAX_PROXIES);
-        if (!chunkingEnabled) {
-            add(proxy, awaitingChunking, MAX_AWAITING_CHUNKING);
+        if (!isFullyUpgraded) {
+            add(proxy, awaitingUpgrade, MAX_AWAITING_UPGRADE);
         }
     }
 
@@ -46,11 +53,11 @@ final class LeaderNotifier {
         }
     }
 
-    /** Notifies the proxies that the group now accepts chunked messages. */
-    void chunkingEnabled(LeaderInfo info) {
-        chunkingEnabled = true;
-        awaitingChunking.forEach(proxy -> send(proxy, info));
-        awaitingChunking.clear();
+    /** Notifies the proxies that the group now accepts chunked messages or message batches. */
+    void onUpgraded(LeaderInfo info) {
+        isFullyUpgraded = info.acceptsBatches();
+        awaitingUpgrade.forEach(proxy -> send(proxy, info));
+        awaitingUpgrade.removeIf(proxy -> isFullyUpgraded);
     }
 
     /** Notifies the subscribers of a new leader. */
@@ -62,7 +69,7 @@ final class LeaderNotifier {
     /** Sends {@code info} to {@code proxy}, and remembers the proxy if it names a leader but no lineage yet. */
     void send(ActorRef<ProxyInput> proxy, LeaderInfo info) {
         LeaderInfo readable = info.readableBy(proxy);
-        proxy.tell(readable);
+        sender.accept(proxy, readable);
         if (readable.contact().isPresent() && readable.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
             add(proxy, awaitingLineage, MAX_PROXIES);
         }
@@ -71,7 +78,7 @@ final class LeaderNotifier {
     /** Sends {@code info}, which has a lineage, to the proxies that received a leader without one. */
     void sendLineage(LeaderInfo info) {
         awaitingLineage.forEach(proxy -> {
-            proxy.tell(info);
+            sender.accept(proxy, info);
             if (info.contact().isEmpty()) {
                 add(proxy);
             }

@@ -101,8 +101,8 @@ public final class Deduplicator {
         return true;
     }
 
-    private static boolean refuse(CommandBatch batch) {
-        batch.proxy().tell(new SessionUnknown(batch.header().attempt()));
+    private boolean refuse(CommandBatch batch) {
+        replies.tell(batch.proxy(), new SessionUnknown(batch.header().attempt()));
         return false;
     }
 

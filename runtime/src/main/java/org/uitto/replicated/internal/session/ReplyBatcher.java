@@ -81,6 +81,11 @@ final class ReplyBatcher {
         batch.lengthBytes += lengthBytes;
     }
 
+    /** Sends a small message that is not a result, in order with the batches that have been sent. */
+    public void tell(ActorRef<ProxyInput> proxy, ProxyInput notice) {
+        sender.tell(proxy, notice, 0);
+    }
+
     /** Sends all pending batches. */
     public void send() {
         batches.forEach((proxy, batch) -> sender.tell(proxy, message.apply(batch.results), batch.lengthBytes));

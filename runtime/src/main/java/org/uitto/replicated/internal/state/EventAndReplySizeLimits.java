@@ -5,8 +5,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.pieces.Route;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
@@ -21,6 +23,7 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
     private final Optional<LargeMessages> messages;
     private boolean isChunkingEnabled;
     private SizeLimit events;
+    private Route route = Route.DIRECT;
 
     /** Creates the limits of a group without chunking. */
     EventAndReplySizeLimits(ReplicaSettings settings) {
@@ -47,6 +50,20 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
 
     public boolean isChunkingEnabled() {
         return isChunkingEnabled;
+    }
+
+    /** Sends to the proxies that support it through {@code batched} from now on. */
+    public void enableBatching(Route batched) {
+        route = batched;
+    }
+
+    public boolean isBatchingEnabled() {
+        return !route.equals(Route.DIRECT);
+    }
+
+    /** Returns the route of all messages to {@code proxy}. */
+    public Route routeTo(ActorRef<ProxyInput> proxy) {
+        return ProxyAddress.readsLineage(proxy) ? route : Route.DIRECT;
     }
 
     private SizeLimit chunkedLimit(SizeLimit unchunked) {
@@ -84,6 +101,7 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
 
     @Override
     public void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes) {
-        messages.ifPresentOrElse(transport -> transport.tell(proxy, results, lengthBytes), () -> proxy.tell(results));
+        messages.ifPresentOrElse(
+                transport -> transport.tell(routeTo(proxy), proxy, results, lengthBytes), () -> proxy.tell(results));
     }
 }

@@ -122,6 +122,11 @@ public final class FaultInjector {
     }
 
     private void maybeCrashBeforeSend(NodeId from, Object message) {
+        if (message instanceof BatchingNetwork.Batch batch) {
+            batch.items().stream()
+                    .filter(item -> world.node(from).isUp())
+                    .forEach(item -> maybeCrashBeforeSend(from, item.message()));
+        }
         CrashableNode sender = observers.get(from);
         if (sender != null && message instanceof PeerEnvelope envelope) {
             losses.onSend(from, envelope.start());

@@ -27,6 +27,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.node.Contact;
 import org.uitto.node.NodeHub;
@@ -102,6 +103,9 @@ public final class SimulatedCluster {
     private boolean comparesStates;
     private Optional<List<NodeId>> discoverable = Optional.empty();
     private boolean isHistoryCopied = true;
+    private final Map<NodeId, AgreedProtocolVersion> agreedVersions = new HashMap<>();
+    private final BatchingNetwork batching;
+    private boolean startsUpgraded;
 
     /** Creates a group with fixed members. */
     public SimulatedCluster(
@@ -149,6 +153,7 @@ public final class SimulatedCluster {
         this.sessions = sessions;
         this.invariants = new RaftInvariants(configuration, world::fail);
         this.observers = observers;
+        this.batching = new BatchingNetwork(world);
     }
 
     /** Returns settings with the given range of election timeouts. */
@@ -241,7 +246,10 @@ public final class SimulatedCluster {
     public void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, NodeSettings own) {
         SimulatedNode node = world.node(id);
         Optional<NodeInvariants> checker = Optional.ofNullable(checkers.get(id));
-        AgreedProtocolVersion version = NestedBehaviorHost.versionFor(behavior);
+        AgreedProtocolVersion version = startsUpgraded
+                ? new AgreedProtocolVersion(ProtocolVersion.PRESENT)
+                : NestedBehaviorHost.versionFor(behavior);
+        agreedVersions.put(id, version);
         ReplicaSetup setup = new ReplicaSetup(
                 id,
                 new ReplicaSettings(
@@ -256,6 +264,16 @@ public final class SimulatedCluster {
                 version,
                 () -> false);
         system.start(node, Replica.create(setup, behavior), replica -> replicas.put(id, replica));
+    }
+
+    /** Makes the group start with the latest protocol version. */
+    public void startUpgraded() {
+        startsUpgraded = true;
+    }
+
+    /** Returns the number of batches so far that had more than one message. */
+    public int sharedBatchCount() {
+        return batching.sharedCount();
     }
 
     /** Sets the protocol version that {@code node} supports from its next start on. */
@@ -457,12 +475,22 @@ public final class SimulatedCluster {
         if (checker != null && world.node(from).isUp()) {
             checker.checkOutgoing(envelope.message());
         }
-        world.network().send(from, to, envelope, arrived -> {
+        send(from, to, envelope, arrived -> {
             ActorRef<RaftInput> raft = raftActors.get(to);
             if (raft != null) {
                 raft.tell(arrived);
             }
         });
+    }
+
+    /** Sends a message between replicas, or between a replica and a proxy: in a batch once the group is upgraded. */
+    private <M> void send(NodeId from, NodeId to, M message, Consumer<M> deliver) {
+        AgreedProtocolVersion version = agreedVersions.getOrDefault(from, agreedVersions.get(to));
+        if (version != null && version.isAtLeast(ProtocolVersion.THIRD)) {
+            batching.send(from, to, message, deliver);
+        } else {
+            world.network().send(from, to, message, deliver);
+        }
     }
 
     /** Returns the replica of {@code node}; empty if the node is down. */
@@ -576,7 +604,7 @@ public final class SimulatedCluster {
         /** Delivers at most once, as Artery does. Only messages between peers are duplicated. */
         private <M> void sendAtMostOnce(NodeId from, NodeId to, M message, Supplier<Optional<ActorRef<M>>> target) {
             AtomicBoolean arrivedBefore = new AtomicBoolean();
-            world.network().send(from, to, message, arrived -> {
+            send(from, to, message, arrived -> {
                 if (!arrivedBefore.getAndSet(true)) {
                     target.get().ifPresent(receiver -> receiver.tell(arrived));
                 }

@@ -101,6 +101,14 @@ public final class RaftRun {
         return generated(seed, bug).run(0);
     }
 
+    /** Runs a seed at the latest protocol version. Returns the number of batches that had more than one message. */
+    static int runUpgraded(long seed) {
+        RaftRun run = generated(seed, InjectedBug.NONE);
+        run.cluster.startUpgraded();
+        run.run(0);
+        return run.cluster.sharedBatchCount();
+    }
+
     private static RaftRun generated(long seed, InjectedBug bug) {
         return new RaftRun(RandomPlan.of(seed), bug, RunSetup::generate, FaultGenerator.Intensity.FIERCE);
     }

@@ -319,6 +319,10 @@ class ReplicatedSerializationTest {
                 new EventPageWithSender(EventPage.empty(1), new EventPageSenderInfo(Lineages.ORIGINAL, true, false));
 
         check.golden(leader, 144, "808000" + "0000" + lineage);
+        check.golden(
+                new LeaderInfo(0, Optional.empty(), List.of(), true, Optional.of(Lineages.ORIGINAL), true),
+                144,
+                "8080808000" + "0000" + lineage);
         check.golden(new ReadResults(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);
         check.golden(page, 169, "0101000000" + lineage + "0100");
         check.truncations(leader);

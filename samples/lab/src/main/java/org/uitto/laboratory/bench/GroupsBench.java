@@ -25,6 +25,9 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.AppendLog;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.tools.commandline.ActorSystems;
 
@@ -85,6 +88,7 @@ final class GroupsBench implements AutoCloseable {
         awaitAll(node, GroupsBench::hasLeader);
         figures.put("restart_of_a_node_s", secondsSince(restartNanos));
         int active = Math.min(ACTIVE, count);
+        upgrade(active);
         perSecond(1, IN_FLIGHT, duration); // To warm up.
         perSecond(active, IN_FLIGHT, duration);
         figures.put("in_flight", IN_FLIGHT);
@@ -94,6 +98,23 @@ final class GroupsBench implements AutoCloseable {
         figures.put("writes_per_second_over_1_each", perSecond(1, IN_FLIGHT_EACH, duration));
         figures.put("writes_per_second_over_" + active + "_each", perSecond(active, active * IN_FLIGHT_EACH, duration));
         return figures;
+    }
+
+    /** Enables the latest protocol version in the first {@code active} groups, so that their messages share batches. */
+    private void upgrade(int active) throws InterruptedException, ExecutionException {
+        for (int i = 0; i < active; i++) {
+            MembershipOutcome outcome = Raft.get(client)
+                    .operations()
+                    .changeMembers(
+                            AppendLog.NAME + "-" + i,
+                            MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT),
+                            REPLY_TIMEOUT)
+                    .toCompletableFuture()
+                    .get();
+            if (outcome.result() != MembershipOutcome.Result.DONE) {
+                throw new IllegalStateException("Cannot upgrade " + AppendLog.NAME + "-" + i + ": " + outcome);
+            }
+        }
     }
 
     private static double secondsSince(long nanos) {

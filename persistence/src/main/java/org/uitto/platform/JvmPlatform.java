@@ -2,6 +2,7 @@ package org.uitto.platform;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,11 @@ enum JvmPlatform implements Platform {
     @Override
     public long currentTimeMillis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public Optional<Heap> heap() {
+        return Optional.of(JvmHeap.INSTANCE);
     }
 
     @Override

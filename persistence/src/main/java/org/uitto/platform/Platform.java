@@ -1,6 +1,7 @@
 package org.uitto.platform;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -26,6 +27,11 @@ public interface Platform {
 
     /** Returns the time of day in milliseconds since 1970. */
     long currentTimeMillis();
+
+    /** Returns the heap of the process; empty in a simulation. */
+    default Optional<Heap> heap() {
+        return Optional.empty();
+    }
 
     /** Blocks for up to {@code duration}. */
     void sleep(Duration duration);

@@ -1,4 +1,4 @@
-/** The clocks, random numbers and blocking waits that the simulation replaces. Internal to Uitto. */
+/** The clocks, random numbers, blocking waits and heap that the simulation replaces. Internal to Uitto. */
 @NullMarked
 package org.uitto.platform;
 

@@ -1,5 +1,6 @@
 package org.uitto.entity;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ final class ActiveEntityCache<Command> {
     private final int[] hashes;
     private final boolean[] needsPassivation;
 
+    private BooleanSupplier isMemoryFull = () -> false;
     private boolean hasLoggedPassivationFailure;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
@@ -56,6 +58,11 @@ final class ActiveEntityCache<Command> {
         this.entries = new ActiveEntity[count];
         this.hashes = new int[count];
         this.needsPassivation = new boolean[count];
+    }
+
+    /** Sets how to find out whether this node is at its memory limit. */
+    void useMemoryLimit(BooleanSupplier isReached) {
+        isMemoryFull = isReached;
     }
 
     private int bucketOf(String id) {
@@ -122,11 +129,11 @@ final class ActiveEntityCache<Command> {
     /**
      * Returns the record that replaces that of {@code before} after an event. The first event after activation
      * serializes the state immediately, because the entity is probably one of very many and will be passivated before
-     * its next event.
+     * its next event. So does every event at the memory limit, because a serialized record can be packed.
      */
     EntityRecord next(String id, ActiveEntity<Command> before, Object state, long[] times, long sequenceNr) {
         EntityRecord record = EntityRecord.of(before.instance.behavior().toSnapshot(state), times, sequenceNr);
-        if (!before.hasChanged) {
+        if (!before.hasChanged || isMemoryFull.getAsBoolean()) {
             passivate(record);
         }
         put(id, new ActiveEntity<>(record, state, before.instance, true));

@@ -89,6 +89,11 @@ class EntityRecord {
         return valueOf(form, codec);
     }
 
+    /** Returns the length of the serialized state, serializing it if necessary. */
+    final int lengthBytes(KryoCodec codec) throws KryoSerializationException {
+        return bytesOf(form, codec).lengthBytes();
+    }
+
     /** Replaces the state by its serialized form. */
     final void passivate(KryoCodec codec) throws KryoSerializationException {
         if (!isSerialized()) {

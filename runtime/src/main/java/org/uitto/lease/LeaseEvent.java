@@ -2,9 +2,10 @@ package org.uitto.lease;
 
 import java.time.Duration;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.MemoryLimitExempt;
 
 /** A change of a lease's owner. Renewals do not change the owner, so they are not logged. */
-sealed interface LeaseEvent extends KryoSerializable {
+sealed interface LeaseEvent extends KryoSerializable, MemoryLimitExempt {
     /** Returns the name of the lease. */
     String lease();
 

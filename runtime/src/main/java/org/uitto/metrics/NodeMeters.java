@@ -19,6 +19,7 @@ import org.uitto.journal.JournalWatch;
 import org.uitto.journal.SegmentJournal;
 import org.uitto.log.GroupId;
 import org.uitto.node.ClusterClock;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 
 /** The node-level meters. */
 final class NodeMeters {
@@ -80,6 +81,7 @@ final class NodeMeters {
                 "seconds",
                 "How far the node's clock is ahead of the median of its peers' clocks; negative if it is behind",
                 () -> clock.skewMillis() / 1000.0);
+        registerMemoryMeters(HeapMonitor.get(node));
         this.journal = Optional.of(settings.getString("uitto.log.journal"))
                 .filter(plugin -> settings.hasPath(plugin + ".class")
                         && settings.getString(plugin + ".class").equals(SegmentJournal.class.getName()))
@@ -87,6 +89,21 @@ final class NodeMeters {
                         node.dispatchers().lookup(DispatcherSelector.blocking()),
                         () -> JournalRoom.of(settings, plugin)));
         this.unsubscribeJournal = journal.map(this::registerJournalMeters).orElse(() -> {});
+    }
+
+    private void registerMemoryMeters(HeapMonitor heap) {
+        meters.gauge(
+                "uitto.node.memory.live", "bytes", "Estimated size of the live objects on the heap", heap::liveBytes);
+        meters.gauge("uitto.node.memory.limit", "bytes", "The memory limit, from uitto.memory.limit", heap::limitBytes);
+        meters.gauge(
+                "uitto.node.memory.full",
+                null,
+                "1 while the node is at its memory limit, so that its groups reject writes that would grow their state",
+                () -> heap.isFull() ? 1 : 0);
+        meters.counter(
+                "uitto.node.memory.rejections",
+                "Number of commands that the node has rejected as leader, because a member was at its memory limit",
+                heap::rejectionCount);
     }
 
     private Runnable registerJournalMeters(DiskUsageProbe usage) {

@@ -1,5 +1,6 @@
 package org.uitto.replicated;
 
+import java.util.Optional;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.role.GroupStatus;
@@ -14,6 +15,8 @@ import org.uitto.role.GroupStatus;
  * @param stateDigest a checksum of its committed state and sessions, in hexadecimal, which must be equal on replicas
  *     with the same applied index; empty if it was not requested or the state cannot be serialized
  * @param failedEntities the entities of the group that this replica cannot run; the replica itself stays healthy
+ * @param memoryLimit which member has reached its memory limit, in words; empty if none has. A follower knows this only of
+ *     its own node
  */
 public record ReplicaStatus(
         GroupStatus group,
@@ -21,8 +24,20 @@ public record ReplicaStatus(
         boolean snapshotUnderWay,
         int sessionCount,
         String stateDigest,
-        FailedEntities failedEntities)
+        FailedEntities failedEntities,
+        Optional<String> memoryLimit)
         implements NoSerializationVerificationNeeded, DeadLetterSuppression {
+    /** Creates a status of a replica below the memory limit. */
+    public ReplicaStatus(
+            GroupStatus group,
+            long appliedIndex,
+            boolean snapshotUnderWay,
+            int sessionCount,
+            String stateDigest,
+            FailedEntities failedEntities) {
+        this(group, appliedIndex, snapshotUnderWay, sessionCount, stateDigest, failedEntities, Optional.empty());
+    }
+
     /** Creates a status without failed entities. */
     public ReplicaStatus(
             GroupStatus group, long appliedIndex, boolean snapshotUnderWay, int sessionCount, String stateDigest) {
@@ -32,11 +47,18 @@ public record ReplicaStatus(
     /** Returns a copy with all durations set to 0; see {@link GroupStatus#withoutTimes()}. */
     public ReplicaStatus withoutTimes() {
         return new ReplicaStatus(
-                group.withoutTimes(), appliedIndex, snapshotUnderWay, sessionCount, stateDigest, failedEntities);
+                group.withoutTimes(),
+                appliedIndex,
+                snapshotUnderWay,
+                sessionCount,
+                stateDigest,
+                failedEntities,
+                memoryLimit);
     }
 
     /** Returns a copy with the given state checksum. */
     public ReplicaStatus withDigest(String digest) {
-        return new ReplicaStatus(group, appliedIndex, snapshotUnderWay, sessionCount, digest, failedEntities);
+        return new ReplicaStatus(
+                group, appliedIndex, snapshotUnderWay, sessionCount, digest, failedEntities, memoryLimit);
     }
 }

@@ -75,10 +75,10 @@ public abstract sealed class ReplicationException extends RuntimeException {
     }
 
     /**
-     * The command was rejected, because its handler threw an exception or the command cannot be serialized or sent. It
-     * had no effect.
+     * The command was rejected, because its handler threw an exception or the command cannot be serialized or sent, or
+     * for the reason of a subclass. It had no effect.
      */
-    public static final class Rejected extends ReplicationException {
+    public static sealed class Rejected extends ReplicationException {
         private static final long serialVersionUID = 1;
 
         /**
@@ -93,6 +93,25 @@ public abstract sealed class ReplicationException extends RuntimeException {
         @Override
         public boolean isWithoutEffect() {
             return true;
+        }
+    }
+
+    /**
+     * The command would have grown the state, and a member of the group has reached {@code uitto.memory.limit}. It had no effect.
+     * Reads, and commands that shrink the state, still work.
+     *
+     * @see MemoryLimitExempt
+     */
+    public static final class MemoryLimitReached extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        /**
+         * Creates the exception.
+         *
+         * @param message the node and its limit
+         */
+        public MemoryLimitReached(String message) {
+            super(message);
         }
     }
 }

@@ -334,4 +334,9 @@ public final class InMemoryLog implements LogView {
         }
         return low;
     }
+
+    /** Drops the arrays that the logs of this process keep for reuse, which a measurement of the heap would count as live. */
+    public static void dropPooledArrays() {
+        PooledLogEntryStorage.dropReleased();
+    }
 }

@@ -87,6 +87,10 @@ final class PooledLogEntryStorage {
         }
     }
 
+    static void dropReleased() {
+        RELEASED.clear();
+    }
+
     /** Overwrites a released array when assertions are enabled, to expose reads after release. */
     private static boolean poison(byte[] bytes) {
         Arrays.fill(bytes, (byte) 0xee);

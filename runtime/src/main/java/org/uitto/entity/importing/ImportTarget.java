@@ -24,6 +24,7 @@ import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ImportAnswer;
+import org.uitto.replicated.ReplicationException.MemoryLimitReached;
 import org.uitto.replicated.ReplicationException.Rejected;
 
 /**
@@ -119,7 +120,9 @@ final class ImportTarget {
 
     private static <T> CompletionStage<T> retry(
             ActorSystem<?> system, Supplier<CompletionStage<T>> request, long startNanos, Throwable failure) {
-        if (failure instanceof Rejected) {
+        if (failure instanceof MemoryLimitReached) { // It would be the same for all further entities.
+            return CompletableFuture.failedFuture(new RunFailedException(failure));
+        } else if (failure instanceof Rejected) {
             return CompletableFuture.failedFuture(new EntitySkippedException(String.valueOf(failure.getMessage())));
         } else if (System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
             return CompletableFuture.failedFuture(new RunFailedException(failure));

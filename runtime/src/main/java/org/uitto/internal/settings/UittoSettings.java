@@ -21,6 +21,7 @@ import org.uitto.node.Contact;
 import org.uitto.node.Members;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.RaftSettings;
@@ -300,6 +301,7 @@ public record UittoSettings(
 
     private static ReplicaSettings replica(Config config) {
         count(config, MutableStateCopier.LIMIT_SETTING);
+        checked(config, HeapMonitor.SETTING, () -> HeapMonitor.percentIn(config));
         return new ReplicaSettings(
                 count(config, "uitto.replica.max-uncommitted-commands"),
                 bytes(config, "uitto.replica.max-uncommitted-bytes"),

@@ -46,6 +46,14 @@ public interface NestedBehaviorHost {
     /** Passes a committed state that is complete and not known to have diverged, so that another group may inherit from it. */
     default void passOn(Object state) {}
 
+    /**
+     * Returns the sign of the change in size that the {@code events} of one command cause from {@code before} to {@code after}; -1 if
+     * the memory limit must not reject them. Called only while the limit is reached.
+     */
+    default int growth(Object before, List<?> events, Object after) {
+        return -1;
+    }
+
     /** Returns the failure handling of its parts; empty if no part can fail alone. */
     default Optional<Failures> failures() {
         return Optional.empty();

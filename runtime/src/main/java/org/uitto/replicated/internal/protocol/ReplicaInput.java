@@ -212,6 +212,9 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     /** Triggers the next step of a {@link ClockCorrection}. The replica sends it to itself. */
     record ContinueClockCorrection() implements ReplicaInput {}
 
+    /** Makes the replica act on the memory limit of its node. Local only. */
+    record CheckMemory() implements ReplicaInput {}
+
     /** A timer of the behavior has fired. The replica sends it to itself. */
     record TimerFired(Object key) implements ReplicaInput {}
 

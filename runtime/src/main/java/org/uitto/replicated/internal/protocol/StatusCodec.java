@@ -32,7 +32,9 @@ final class StatusCodec {
 
     static void write(Output output, KryoLimits limits, ReplicaStatus status) {
         writeGroup(output, limits, status.group());
-        writeOptional(output, new StatusText(status.group().trouble(), status.failedEntities()).encode());
+        writeOptional(
+                output,
+                new StatusText(status.group().trouble(), status.failedEntities(), status.memoryLimit()).encode());
         output.writeVarLong(status.appliedIndex(), true);
         output.writeBoolean(status.snapshotUnderWay());
         output.writeVarInt(status.sessionCount(), true);
@@ -48,7 +50,8 @@ final class StatusCodec {
                 input.readBoolean(),
                 input.readVarInt(true),
                 LogLayout.text(input),
-                text.failed());
+                text.failed(),
+                text.memoryLimit());
     }
 
     private static void writeGroup(Output output, KryoLimits limits, GroupStatus group) {

@@ -16,10 +16,13 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.pieces.MessageBatching;
+import org.uitto.pieces.Route;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.MemoryReport;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
@@ -80,6 +83,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private final ProxyLineageSelector history = new ProxyLineageSelector();
     private final ReadTokens tokens;
+    private final Route batched;
 
     private boolean flushScheduled;
     private boolean ticking;
@@ -103,6 +107,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 returnAddress,
                 commands.timeouts(),
                 replica -> messages.isComing(returnAddress, replica));
+        this.batched = MessageBatching.get(context.getSystem()).routeFor(setup.group());
         this.tokens = new ReadTokens(setup.group(), history);
         this.rejections = new RejectedCommandLogger(context::getLog);
     }
@@ -359,7 +364,7 @@ public final class Proxy extends AbstractBehavior<Object> {
             case REJECTED -> {
                 boolean isRead = command.session() == 0;
                 if (isRead || !moved.keeps(command, failed.message())) {
-                    command.replyHandler().failed(new ReplicationException.Rejected(failed.message()));
+                    command.replyHandler().failed(MemoryReport.rejection(failed.message()));
                 }
             }
             case OVERLOADED -> {
@@ -435,6 +440,9 @@ public final class Proxy extends AbstractBehavior<Object> {
             commands.enableChunking();
         }
         if (isLeader) {
+            Route route = leaders.supportsBatching() ? batched : Route.DIRECT;
+            commands.useRoute(route);
+            reads.useRoute(route);
             history.confirm(info, now());
             commands.onLeader(info.term());
             flushStreams();

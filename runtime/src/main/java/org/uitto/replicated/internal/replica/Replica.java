@@ -35,6 +35,8 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateComparison.ComparisonSetup;
 import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.memory.GroupMemoryLimit;
+import org.uitto.replicated.internal.protocol.MemoryReport;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -117,6 +119,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private final ClockCorrection<Command> clockCorrection;
     private final StatusReporter<Event, State> statuses;
     private final InitialStateGate gate;
+    private final GroupMemoryLimit memory;
 
     private Replica(
             ActorContext<ReplicaInput> context,
@@ -154,6 +157,15 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         CommandTracing tracing = CommandTracing.of(context.getSystem());
         this.commands = new CommandEndpoint<>(setup, raft, codec, replies, this::holdsCommands, tracing, limits);
         this.clockCorrection = newClockCorrection(context, scheduler);
+        this.memory = new GroupMemoryLimit(
+                setup.self(),
+                own,
+                context,
+                scheduler,
+                codec,
+                this::leaderContact,
+                setup.consistencyCheck().network());
+        applied.checkRoomWith(memory::requireRoom);
 
         this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
         this.events = new EventEndpoint(context, raft, applied, setup.retention(), setup.clock(), lineage);
@@ -167,7 +179,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         Runnable requestRaftStatus = () -> raft.tell(new GetStatus(raftStatus));
         this.gate = new InitialStateGate(setup, behavior, context, raft, requestRaftStatus);
         this.reads = newReadEndpoint(overloaded);
-        this.statuses = new StatusReporter<>(context, requestRaftStatus, applied, snapshots, repair, outdatedLeader);
+        this.statuses =
+                new StatusReporter<>(context, requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory);
         this.comparison = new StateComparison(setup.self(), comparisonSetup(own, requestRaftStatus), applied, context);
 
         ActorRef<ReplicaInput> self = context.getSelf();
@@ -269,6 +282,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     public Receive<ReplicaInput> createReceive() {
         return newReceiveBuilder()
                 .onMessage(FromRaft.class, message -> onNotice(message.notice()))
+                .onMessage(CommandBatch.class, MemoryReport::isOne, handling(memory::onReport))
                 .onMessage(CommandBatch.class, handling(commands::handle))
                 .onMessage(OpenSession.class, handling(commands::openSession))
                 .onMessage(GetReadIndex.class, handling(commands::requestReadIndex))
@@ -293,7 +307,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(ReplicaInput.StateInherited.class, this::onStateInherited)
                 .onMessage(ReplicaInput.CheckInheritedState.class, handling(check -> gate.onCheck()))
                 .onMessage(StopReplica.class, stop -> onStop())
-                .onSignal(PostStop.class, handling(stopped -> snapshots.stop()))
+                .onMessage(ReplicaInput.CheckMemory.class, handling(check -> onCheckMemory()))
+                .onSignal(PostStop.class, handling(stopped -> {
+                    snapshots.stop();
+                    memory.stop();
+                }))
                 .build();
     }
 
@@ -327,6 +345,18 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return signals.awaitsInheritedEntries() || repair.holdsRequests();
     }
 
+    /** Returns the address of the leader, if this node is a member and follows one. */
+    private Optional<String> leaderContact() {
+        return setup.isNonMember().getAsBoolean()
+                ? Optional.empty()
+                : commands.leader().flatMap(setup.contactOf());
+    }
+
+    private void onCheckMemory() {
+        memory.check();
+        snapshots.setHeapFull(memory.isReachedHere());
+    }
+
     private void onChunkingEnabled() {
         commands.enableChunking();
         snapshots.allowAnySize();
@@ -355,6 +385,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     @Override
     public Behavior<ReplicaInput> onSnapshotEnded(SnapshotEnded ended) {
         snapshots.onEnded(ended.trouble());
+        memory.onDataChanged();
         return this;
     }
 
@@ -389,7 +420,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             try {
                 applied.apply(batch, commands.leadership());
             } catch (Throwable e) {
-                return halt("The committed entries " + batch, "applied", ApplicationExceptionPolicy.contain(e));
+                return applied.isReplaying() && GroupMemoryLimit.isOutOfMemory(e)
+                        ? haltForMemory("The state after index " + batch.lastIndex(), e)
+                        : halt("The committed entries " + batch, "applied", ApplicationExceptionPolicy.contain(e));
             }
             last = batch.last();
         }
@@ -398,6 +431,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         snapshots.applied(EntryBatch.lengthBytesOf(committed.batches()));
         comparison.applied();
         clockCorrection.check();
+        memory.onDataChanged();
         Behavior<ReplicaInput> next = runReadyEffects();
         if (wasHolding && !signals.awaitsInheritedEntries()) {
             commands.handleHeld();
@@ -486,10 +520,10 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         try {
             applied.restore(restored.position(), restored.bytes());
         } catch (Throwable e) {
-            return halt(
-                    "The snapshot of the state after index " + restored.index(),
-                    "restored",
-                    ApplicationExceptionPolicy.contain(e));
+            String subject = "The snapshot of the state after index " + restored.index();
+            return GroupMemoryLimit.isOutOfMemory(e)
+                    ? haltForMemory(subject + " (" + (restored.bytes().lengthBytes() >> 20) + " MiB serialized)", e)
+                    : halt(subject, "restored", ApplicationExceptionPolicy.contain(e));
         }
         events.onRestored();
         repair.verification().end();
@@ -556,6 +590,21 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 + (cause instanceof CodecException ? cause.getMessage() : cause)
                 + ". Is a class missing or not registered here, or does the event handler depend on more than its"
                 + " arguments?";
+        return halt(reason, cause);
+    }
+
+    /** Halts the replica instead of the process, which would fail again at each restart. */
+    private Behavior<ReplicaInput> haltForMemory(String subject, Throwable cause) {
+        applied.discard();
+        snapshots.stop();
+        return halt(
+                subject + " does not fit into this node's heap of "
+                        + (Runtime.getRuntime().maxMemory() >> 20)
+                        + " MiB. Its data is intact. Restart the node with a larger -Xmx; see docs/operate/sizing.md.",
+                cause);
+    }
+
+    private Behavior<ReplicaInput> halt(String reason, Throwable cause) {
         getContext().getLog().error(reason, cause);
         raft.tell(new StateMachineFailed(reason));
         applied.markBroken();
@@ -622,7 +671,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 replies,
                 setup.clock(),
                 getContext().getLog(),
-                limits);
+                limits,
+                memory);
         lineage.giveToBehavior(speculative.lineage());
         commands.onLeaderReady(new LeaderTermState<>(term, speculative, behavior, parts));
         updateLineage();
@@ -638,6 +688,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         endLeadership();
         applied.setLeader(changed.leader());
         commands.onLeaderChanged(changed.term(), changed.leader());
+        memory.onLeaderChanged();
         reads.onStateChanged();
         updateLineage();
         if (changed.leader().isPresent()) {

@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateError;
@@ -24,6 +25,7 @@ final class StatusReporter<Event, State> {
     private final Snapshotter snapshots;
     private final StateRepair repair;
     private final OldVersionLeaderStepDown outdatedLeader;
+    private final GroupMemoryLimit memory;
     private final List<GetReplicaStatus> pending = new ArrayList<>();
 
     /** @param requestRaftStatus requests Raft's status, which arrives at {@link #onRaftStatus} */
@@ -33,13 +35,15 @@ final class StatusReporter<Event, State> {
             CommittedState<Event, State> applied,
             Snapshotter snapshots,
             StateRepair repair,
-            OldVersionLeaderStepDown outdatedLeader) {
+            OldVersionLeaderStepDown outdatedLeader,
+            GroupMemoryLimit memory) {
         this.context = context;
         this.requestRaftStatus = requestRaftStatus;
         this.applied = applied;
         this.snapshots = snapshots;
         this.repair = repair;
         this.outdatedLeader = outdatedLeader;
+        this.memory = memory;
     }
 
     /** Replies to {@code request} once Raft's status has arrived. */
@@ -88,7 +92,8 @@ final class StatusReporter<Event, State> {
                 snapshots.isInProgress(),
                 applied.sessions().count(),
                 skipped.isEmpty() ? digest : "",
-                applied.failedEntities());
+                applied.failedEntities(),
+                memory.reached());
     }
 
     /** Computes the checksum in the background, like a snapshot. */

@@ -68,6 +68,7 @@ public final class CommittedState<Event, State> {
     private Erasures erasures = Erasures.NONE;
     private AgreedProtocolVersion version = new AgreedProtocolVersion();
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
+    private Runnable roomCheck = () -> {};
     private State state;
     private Sessions sessions = new Sessions();
     private PerTermEventSchemas schemas = PerTermEventSchemas.NONE;
@@ -121,6 +122,22 @@ public final class CommittedState<Event, State> {
         failures = hosting.failures().orElse(null);
         erasingHost = hosting instanceof ErasingHost erasing ? erasing : null;
         version = agreed;
+    }
+
+    /** Sets the check that runs while the data from the disk or a leader's snapshot is loaded. It throws if the heap is exhausted. */
+    public void checkRoomWith(Runnable check) {
+        roomCheck = check;
+    }
+
+    /** Returns whether the entries that the log had at startup are still being applied. */
+    public boolean isReplaying() {
+        return index <= replayEndsAtIndex;
+    }
+
+    /** Releases the state of a replica that halts for lack of memory. */
+    public void discard() {
+        markBroken();
+        state = emptyState;
     }
 
     public FailedEntities failedEntities() {
@@ -222,6 +239,9 @@ public final class CommittedState<Event, State> {
      *     has handled
      */
     public void apply(EntryBatch batch, @Nullable LeaderTermState<?, Event, State> leadership) throws CodecException {
+        if (batch.firstIndex() <= replayEndsAtIndex) {
+            roomCheck.run();
+        }
         codec.beginBatch();
         try {
             applyEach(batch, leadership);
@@ -546,7 +566,7 @@ public final class CommittedState<Event, State> {
         }
         state = emptyState; // Releases the old state first, because two may not fit into memory.
         try {
-            state = (State) layout.readState(snapshot, partSkipper);
+            state = (State) layout.readState(snapshot.beforeEachRead(roomCheck), partSkipper);
         } catch (CodecException e) {
             skip(Extent.STATE, unknownIn(e, index));
         }

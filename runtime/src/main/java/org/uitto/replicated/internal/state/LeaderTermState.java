@@ -35,6 +35,7 @@ import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
@@ -78,6 +79,7 @@ public final class LeaderTermState<Command, Event, State> {
      * @param sessions the committed sessions
      * @param appliedIndex supplies the last applied index
      * @param clock milliseconds since the epoch
+     * @param memory null if no memory limit applies
      */
     public record LeadershipSetup(
             ValueCodec codec,
@@ -87,8 +89,9 @@ public final class LeaderTermState<Command, Event, State> {
             ReplyBatcher replies,
             LongSupplier clock,
             Logger log,
-            EventAndReplySizeLimits limits) {
-        /** Creates a setup without chunking. */
+            EventAndReplySizeLimits limits,
+            @Nullable GroupMemoryLimit memory) {
+        /** Creates a setup without chunking or a memory limit. */
         public LeadershipSetup(
                 ValueCodec codec,
                 ReplicaSettings settings,
@@ -97,7 +100,16 @@ public final class LeaderTermState<Command, Event, State> {
                 ReplyBatcher replies,
                 LongSupplier clock,
                 Logger log) {
-            this(codec, settings, sessions, appliedIndex, replies, clock, log, new EventAndReplySizeLimits(settings));
+            this(
+                    codec,
+                    settings,
+                    sessions,
+                    appliedIndex,
+                    replies,
+                    clock,
+                    log,
+                    new EventAndReplySizeLimits(settings),
+                    null);
         }
     }
 
@@ -179,7 +191,7 @@ public final class LeaderTermState<Command, Event, State> {
 
     /** Notifies the proxy of the oldest proposed session that it is committed. */
     void onSessionOpened(long session) {
-        sessionRequesters.remove().tell(new SessionOpened(session));
+        replies.tell(sessionRequesters.remove(), new SessionOpened(session));
     }
 
     /** Sends {@code proxy} a read index once this node's leadership is confirmed. */
@@ -368,6 +380,13 @@ public final class LeaderTermState<Command, Event, State> {
                         + event.getClass().getName() + "; the state after an event must not be null");
             }
         }
+        Optional<String> lackOfMemory = setup.memory() == null
+                ? Optional.empty()
+                : setup.memory().rejection(speculative, Inside.events(effect), after);
+        if (lackOfMemory.isPresent()) {
+            reject(origin, lackOfMemory.get());
+            return;
+        }
         Optional<Object> reply = effects.replyFor(origin, effect, after);
         Optional<byte[]> replyBytes = reply.isEmpty() ? Optional.empty() : serializeReply(reply.get(), origin, command);
         CommandEntry written = writeEntry(origin, Inside.events(effect), replyBytes);
@@ -469,8 +488,9 @@ public final class LeaderTermState<Command, Event, State> {
         waiting.confirmed(ticket);
         while (!readIndexRequests.isEmpty() && readIndexRequests.element().ticket() <= ticket) {
             ReadIndexRequest request = readIndexRequests.remove();
-            request.proxy()
-                    .tell(new ReadIndexReply(
+            replies.tell(
+                    request.proxy(),
+                    new ReadIndexReply(
                             request.proxyTicket(), setup.appliedIndex().getAsLong()));
         }
     }

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.state;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -127,7 +128,19 @@ public final class SnapshotCodec {
     }
 
     /** A snapshot whose state has not been read yet. */
-    record Opened(Sessions sessions, EntryMetadata metadata, WrittenBy writer, InputStream state, long stateBytes) {}
+    record Opened(Sessions sessions, EntryMetadata metadata, WrittenBy writer, InputStream state, long stateBytes) {
+        /** Returns a snapshot that runs {@code action} before each read of a block of its state. */
+        Opened beforeEachRead(Runnable action) {
+            InputStream observed = new FilterInputStream(state) {
+                @Override
+                public int read(byte[] array, int offset, int length) throws IOException {
+                    action.run();
+                    return super.read(array, offset, length);
+                }
+            };
+            return new Opened(sessions, metadata, writer, observed, stateBytes);
+        }
+    }
 
     /**
      * Reads the state. Can be called only once.

@@ -44,6 +44,12 @@ public final class Snapshotter {
     /** A smaller state is so cheap to write that only the setting applies. */
     private static final long LARGE_STATE_BYTES = 1 << 20;
 
+    /** At the memory limit, the log is compacted when it has the size of the state divided by this. */
+    private static final int FULL_HEAP_LOG_DIVISOR = 16;
+
+    /** At the memory limit, this is the least log that is worth a snapshot, and the largest snapshot buffer. */
+    private static final int FULL_HEAP_BYTES = 1 << 20;
+
     private static final String NOT_PARTICIPATING =
             "this node has stopped participating in the group; see its status for the reason";
 
@@ -66,6 +72,7 @@ public final class Snapshotter {
 
     private boolean isStateValid = true;
     private boolean isOfAnySize;
+    private boolean isHeapFull;
     private boolean isStopped;
     private @Nullable SnapshotDraft inProgress;
     private long inProgressIndex;
@@ -126,6 +133,14 @@ public final class Snapshotter {
         isOfAnySize = true;
     }
 
+    /** Sets whether the node is at its memory limit. The log is on the heap too, so snapshots are then taken sooner. */
+    public void setHeapFull(boolean isFull) {
+        isHeapFull = isFull;
+        if (isFull && !applied.isBroken()) {
+            applied(0);
+        }
+    }
+
     /** Records applied entries, and takes a snapshot if one is due. */
     public void applied(long lengthBytes) {
         bytesSinceSnapshot += lengthBytes;
@@ -171,7 +186,9 @@ public final class Snapshotter {
      * replicas do not all take one at once.
      */
     private boolean isDue() {
-        long threshold = thresholdBytes();
+        long threshold = isHeapFull
+                ? Math.min(thresholdBytes(), Math.max(FULL_HEAP_BYTES, stateBytes / FULL_HEAP_LOG_DIVISOR))
+                : thresholdBytes();
         if (bytesSinceSnapshot < threshold / 2) {
             return false; // The common case, which skips computing the jitter.
         }
@@ -217,7 +234,10 @@ public final class Snapshotter {
     }
 
     private void take() {
-        SnapshotDraft draft = new SnapshotDraft(settings.snapshotBufferBytes());
+        SnapshotDraft draft = new SnapshotDraft(
+                isHeapFull
+                        ? Math.min(FULL_HEAP_BYTES, settings.snapshotBufferBytes())
+                        : settings.snapshotBufferBytes());
         inProgress = draft;
         inProgressIndex = applied.index();
         bytesSinceSnapshot = 0;

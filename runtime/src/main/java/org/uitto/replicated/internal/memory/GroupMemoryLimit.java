@@ -1,0 +1,193 @@
+package org.uitto.replicated.internal.memory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.NodeId;
+import org.uitto.platform.Platform;
+import org.uitto.replicated.MemoryLimitAware;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.MemoryReport;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CheckMemory;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+
+/**
+ * The memory limit as one replica sees it. Every member must apply what the leader commits, so the limit of a group is reached
+ * when that of any member is. A follower therefore reports its own to the leader. Not thread-safe.
+ */
+public final class GroupMemoryLimit {
+    private static final Duration RESEND_INTERVAL = Duration.ofSeconds(5);
+
+    /** Outlasts the restart of a follower, which could not catch up if the state had grown in the meantime. */
+    private static final Duration REPORT_LIFETIME = Duration.ofSeconds(60);
+
+    private static final int MAX_CAUSES = 100;
+
+    private record Received(String limit, boolean isCritical, long atNanos) {}
+
+    private final NodeId self;
+    private final HeapMonitor heap;
+    private final GrowthCheck growth;
+    private final TimerScheduler<ReplicaInput> scheduler;
+    private final ActorContext<ReplicaInput> context;
+    private final Supplier<Optional<String>> leaderContact;
+    private final BiConsumer<String, ReplicaInput> network;
+    private final LongSupplier nanoTime;
+    private final Runnable listener;
+
+    /** The other members that have reached their limits, by name. */
+    private final Map<String, Received> reports = new TreeMap<>();
+
+    private boolean hasReported;
+
+    /**
+     * Subscribes the replica of {@code context} to {@link CheckMemory}, until {@link #stop}.
+     *
+     * @param behavior the application's behavior
+     * @param leaderContact supplies the address of the leader; empty unless this node is a member that follows one
+     * @param network sends a message to the replica at an address
+     */
+    public GroupMemoryLimit(
+            NodeId self,
+            Object behavior,
+            ActorContext<ReplicaInput> context,
+            TimerScheduler<ReplicaInput> scheduler,
+            ValueCodec codec,
+            Supplier<Optional<String>> leaderContact,
+            BiConsumer<String, ReplicaInput> network) {
+        this.self = self;
+        this.heap = HeapMonitor.get(context.getSystem());
+        this.growth = new GrowthCheck(behavior, codec);
+        this.context = context;
+        this.scheduler = scheduler;
+        this.leaderContact = leaderContact;
+        this.network = network;
+        this.nanoTime = Platform.of(context.getSystem())::nanoTime;
+        ActorRef<ReplicaInput> replica = context.getSelf();
+        this.listener = () -> replica.tell(new CheckMemory());
+        heap.subscribe(listener);
+        if (heap.isFull()) {
+            listener.run();
+        }
+        if (behavior instanceof MemoryLimitAware aware) {
+            aware.useMemoryLimit(this::isReached);
+        }
+    }
+
+    public void stop() {
+        heap.unsubscribe(listener);
+    }
+
+    private boolean isReached() {
+        return heap.isFull() || !reports.isEmpty();
+    }
+
+    private boolean isCritical() {
+        return heap.isCritical() || reports.values().stream().anyMatch(Received::isCritical);
+    }
+
+    /** Returns whether this node itself has reached its limit. */
+    public boolean isReachedHere() {
+        return heap.isFull();
+    }
+
+    /** Returns which member has reached its limit, in words; empty if none is known to have. */
+    public Optional<String> reached() {
+        return heap.reachedLimit()
+                .map(limit -> describe(self.value(), limit))
+                .or(() -> reports.entrySet().stream()
+                        .findFirst()
+                        .map(report ->
+                                describe(report.getKey(), report.getValue().limit())));
+    }
+
+    private static String describe(String node, String limit) {
+        return "node " + node + " has reached " + HeapMonitor.SETTING + " (" + limit + ")";
+    }
+
+    /** Returns why the leader must reject the {@code events} that lead from {@code before} to {@code after}; empty if it need not. */
+    public Optional<String> rejection(@Nullable Object before, List<?> events, Object after) throws CodecException {
+        Optional<String> reached = isReached() ? reached() : Optional.empty();
+        int sign = reached.isEmpty() ? -1 : growth.growth(before, events, after);
+        // Even a write that keeps the size needs memory: for the log, and for the old version while a snapshot holds
+        // it.
+        if (sign < 0 || (sign == 0 && !isCritical())) {
+            return Optional.empty();
+        }
+        heap.countRejection();
+        return Optional.of(MemoryReport.REJECTION_PREFIX + reached.get()
+                + ", and this command would " + (sign > 0 ? "grow" : "not shrink")
+                + " the state. Nothing was persisted. Reads and deletions still work."
+                + " Delete data or raise -Xmx; see UittoMemoryLimit in docs/operate/runbook.md.");
+    }
+
+    /** Reports this node's limit to the leader, and expires the reports of others. Repeats while there is either. */
+    public void check() {
+        Optional<String> limit = heap.reachedLimit();
+        if (limit.isPresent() || hasReported) {
+            hasReported = limit.isPresent();
+            MemoryReport report = new MemoryReport(self.value(), limit, heap.isCritical());
+            leaderContact
+                    .get()
+                    .ifPresent(leader -> network.accept(
+                            leader, report.toBatch(context.getSystem().ignoreRef())));
+        }
+        reports.values().removeIf(report -> nanoTime.getAsLong() - report.atNanos() > REPORT_LIFETIME.toNanos());
+        if (isReached()) {
+            scheduler.startSingleTimer(new CheckMemory(), RESEND_INTERVAL);
+        }
+    }
+
+    /** Records a follower's {@link MemoryReport}. */
+    public void onReport(CommandBatch batch) {
+        MemoryReport report = MemoryReport.of(batch);
+        report.limit()
+                .ifPresentOrElse(
+                        limit -> reports.put(
+                                report.node(), new Received(limit, report.isCritical(), nanoTime.getAsLong())),
+                        () -> reports.remove(report.node()));
+        if (!scheduler.isTimerActive(new CheckMemory())) {
+            check();
+        }
+    }
+
+    /** Called when another node leads, or none does. */
+    public void onLeaderChanged() {
+        reports.clear(); // Their senders would revoke them at the new leader only.
+        check();
+    }
+
+    /** Records that the state has changed or the log was compacted, which may have released memory. */
+    public void onDataChanged() {
+        heap.onDataChanged();
+    }
+
+    /**
+     * Checks that the heap can take more stored data.
+     *
+     * @throws OutOfMemoryError if it cannot
+     */
+    public void requireRoom() {
+        heap.requireRoom();
+    }
+
+    /** Returns whether {@code failure} is, or was caused by, an {@link OutOfMemoryError}. */
+    public static boolean isOutOfMemory(Throwable failure) {
+        Throwable cause = failure;
+        for (int i = 0; i < MAX_CAUSES && cause != null && !(cause instanceof OutOfMemoryError); i++) {
+            cause = cause.getCause();
+        }
+        return cause instanceof OutOfMemoryError;
+    }
+}

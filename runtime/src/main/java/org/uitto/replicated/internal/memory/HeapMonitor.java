@@ -1,0 +1,229 @@
+package org.uitto.replicated.internal.memory;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.log.internal.InMemoryLog;
+import org.uitto.platform.Heap;
+import org.uitto.platform.Platform;
+
+/**
+ * Monitors the heap for the replicas of an actor system, and notifies them when it reaches or leaves the memory limit. Does
+ * nothing if the limit is off, or in a simulation, whose result must not depend on the real heap. Thread-safe.
+ */
+public final class HeapMonitor implements Extension {
+    /** The path of the limit. */
+    public static final String SETTING = "uitto.memory.limit";
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeapMonitor.class);
+    private static final Id ID = new Id();
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
+    private static final int MAX_PERCENT = 85;
+
+    /** A replica stops loading its data at this share of the heap, before another thread fails to allocate. */
+    private static final int EXHAUSTED_PERCENT = 92;
+
+    /** Held during a forced collection. The actor systems of a process share the heap, and one collection serves all. */
+    private static final Object COLLECTING = new Object();
+
+    private final ActorSystem<?> system;
+    private final @Nullable Heap heap;
+    private final @Nullable HeapLimit limit;
+    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+    private final LongAdder rejections = new LongAdder();
+    private volatile boolean hasDataChanged;
+    private volatile boolean isFull;
+    private volatile boolean isCritical;
+    private boolean isStarted;
+
+    private HeapMonitor(ActorSystem<?> system) {
+        this.system = system;
+        Platform platform = Platform.of(system);
+        OptionalInt percent = percentIn(system.settings().config());
+        this.heap = percent.isEmpty() ? null : platform.heap().orElse(null);
+        this.limit = heap == null ? null : new HeapLimit(heap, percent.getAsInt(), platform::nanoTime);
+    }
+
+    public static HeapMonitor get(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    /**
+     * Returns the configured share of the heap; empty if the limit is off.
+     *
+     * @throws IllegalArgumentException if the setting is invalid
+     */
+    public static OptionalInt percentIn(Config config) {
+        String text = config.getString(SETTING);
+        if (text.equals("off")) {
+            return OptionalInt.empty();
+        }
+        int percent = text.matches("\\d{1,3} ?%") ? Integer.parseInt(text.replaceAll("\\D", "")) : 0;
+        if (percent < 1 || percent > MAX_PERCENT) {
+            throw new IllegalArgumentException("\"" + text + "\" is not a share of the maximum heap from 1% to "
+                    + MAX_PERCENT + "%. Write a value such as 70%, or off.");
+        }
+        return OptionalInt.of(percent);
+    }
+
+    /** Returns whether this node has reached its limit. */
+    public boolean isFull() {
+        return isFull;
+    }
+
+    /** Returns whether the heap is so far beyond the limit that only writes which shrink a state are safe. */
+    boolean isCritical() {
+        return isCritical;
+    }
+
+    /** Returns the estimated size of the live objects; NaN if the limit is off. */
+    public double liveBytes() {
+        return limit == null ? Double.NaN : (double) limit.estimatedBytes();
+    }
+
+    /** Returns the limit; NaN if it is off. */
+    public double limitBytes() {
+        return limit == null ? Double.NaN : (double) limit.limitBytes();
+    }
+
+    /** Returns the number of commands that the leaders on this node have rejected because of the limit of any member. */
+    public long rejectionCount() {
+        return rejections.sum();
+    }
+
+    void countRejection() {
+        rejections.increment();
+    }
+
+    /** Returns the limit and the heap size in words, if this node has reached the limit. */
+    Optional<String> reachedLimit() {
+        return isFull && limit != null && heap != null
+                ? Optional.of(mebibytes(limit.limitBytes()) + " of a heap of " + mebibytes(heap.maxBytes()))
+                : Optional.empty();
+    }
+
+    private static String mebibytes(long bytes) {
+        return (bytes >> 20) + " MiB";
+    }
+
+    /** Runs {@code listener}, on any thread, after each change of {@link #isFull} or {@link #isCritical}. The first call starts the monitoring. */
+    synchronized void subscribe(Runnable listener) {
+        listeners.add(listener);
+        if (!isStarted && limit != null) {
+            isStarted = true;
+            scheduleSample(limit);
+        }
+    }
+
+    void unsubscribe(Runnable listener) {
+        listeners.remove(listener);
+    }
+
+    /** Records that a replica may have released memory. */
+    void onDataChanged() {
+        if (isFull) {
+            hasDataChanged = true;
+        }
+    }
+
+    private void scheduleSample(HeapLimit own) {
+        try {
+            system.scheduler().scheduleOnce(SAMPLE_INTERVAL, () -> sample(own), system.executionContext());
+        } catch (IllegalStateException e) {
+            LOG.debug("Stopped monitoring the heap, because the actor system is terminating", e);
+        }
+    }
+
+    private void sample(HeapLimit own) {
+        if (own.sample(hasDataChanged)) {
+            system.dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> measure(own));
+        } else {
+            publish(own);
+        }
+    }
+
+    private void measure(HeapLimit own) {
+        try {
+            synchronized (COLLECTING) {
+                if (own.sample(hasDataChanged)) {
+                    hasDataChanged = false;
+                    InMemoryLog.dropPooledArrays();
+                    own.measure();
+                }
+            }
+        } finally {
+            publish(own);
+        }
+    }
+
+    private void publish(HeapLimit own) {
+        boolean hasChanged = own.isReached() != isFull || own.isCritical() != isCritical;
+        isCritical = own.isCritical();
+        if (own.isReached() != isFull) {
+            isFull = own.isReached();
+            if (isFull) {
+                LOG.warn(
+                        "Memory limit reached: {} of the heap are live, and {} allows {}. The groups of this node reject writes"
+                                + " that would grow their state. Delete data, move groups to other nodes, or raise -Xmx; see"
+                                + " UittoMemoryLimit in docs/operate/runbook.md.",
+                        mebibytes(own.estimatedBytes()),
+                        SETTING,
+                        mebibytes(own.limitBytes()));
+            } else {
+                LOG.info(
+                        "Memory limit lifted: {} of the heap are live, and {} allows {}.",
+                        mebibytes(own.estimatedBytes()),
+                        SETTING,
+                        mebibytes(own.limitBytes()));
+            }
+        }
+        if (hasChanged) {
+            listeners.forEach(Runnable::run);
+        }
+        scheduleSample(own);
+    }
+
+    /**
+     * Checks that the heap can take more stored data. Cheap, unless it is nearly exhausted.
+     *
+     * @throws OutOfMemoryError if it cannot. The JVM itself would throw that in any thread, and Pekko would then exit
+     */
+    void requireRoom() {
+        if (heap == null) {
+            return;
+        }
+        long exhausted = heap.maxBytes() / 100 * EXHAUSTED_PERCENT;
+        Runtime runtime = Runtime.getRuntime();
+        if (runtime.totalMemory() - runtime.freeMemory() < exhausted) {
+            return;
+        }
+        synchronized (COLLECTING) {
+            if (heap.occupiedBytes() >= Math.min(exhausted, heap.maxOldBytes() / 100 * EXHAUSTED_PERCENT)) {
+                InMemoryLog.dropPooledArrays();
+                long live = heap.measureLiveBytes();
+                // The margin ensures progress between two collections.
+                if (live >= exhausted - heap.maxBytes() / 100 * 3) {
+                    throw new OutOfMemoryError(mebibytes(live) + " of the heap are live");
+                }
+            }
+        }
+    }
+
+    private static final class Id extends ExtensionId<HeapMonitor> {
+        @Override
+        public HeapMonitor createExtension(ActorSystem<?> system) {
+            return new HeapMonitor(system);
+        }
+    }
+}

@@ -248,16 +248,21 @@ final class EntityTypeRouter {
         return ask(
                 timeout,
                 (known, remaining) -> all(known.ranges().stream()
-                                .map(range -> node.<Integer>query(
-                                        range.groupOf(key),
-                                        Consistency.linearizable(),
-                                        replyTo -> range.isInitial()
-                                                ? new EntityCommand.Count<>(replyTo)
-                                                : new SplitCommand.CountSlices<>(range.endSlice(), replyTo),
-                                        remaining))
+                                .map(range -> count(range, remaining))
                                 .toList())
                         .thenApply(counts ->
                                 counts.stream().mapToInt(Integer::intValue).sum()));
+    }
+
+    /** Counts the entities in the slices of one group. */
+    CompletionStage<Integer> count(SliceRange range, Duration timeout) {
+        return node.query(
+                range.groupOf(key),
+                Consistency.linearizable(),
+                replyTo -> range.isInitial()
+                        ? new EntityCommand.Count<>(replyTo)
+                        : new SplitCommand.CountSlices<>(range.endSlice(), replyTo),
+                timeout);
     }
 
     private static <T> CompletionStage<List<T>> all(List<? extends CompletionStage<T>> stages) {

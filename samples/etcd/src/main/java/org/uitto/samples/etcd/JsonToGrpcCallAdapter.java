@@ -22,6 +22,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Adapts a JSON-over-HTTP request to a gRPC call. A unary response becomes the body; a streaming response has one line
@@ -43,6 +44,9 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
     private String unaryResponse = "";
     private boolean headersSent;
     private volatile boolean isCancelled;
+
+    /** As in gRPC, the service learns of either the completion or the cancellation, never of both. */
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
 
     /**
      * Passes {@code requests} to the service.
@@ -79,10 +83,15 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
         });
     }
 
-    /** Cancels the call because the client has disconnected. */
+    /**
+     * Cancels the call because the client has disconnected. This has no effect once the response is being written: the client may have
+     * received it, and a cancellation would release the lock that it was granted.
+     */
     void cancel() {
-        isCancelled = true;
-        serial.execute(service::onCancel);
+        if (!hasEnded.getAndSet(true)) {
+            isCancelled = true;
+            serial.execute(service::onCancel);
+        }
     }
 
     @Override
@@ -114,6 +123,9 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void close(Status status, Metadata trailers) {
+        if (hasEnded.getAndSet(true)) {
+            return;
+        }
         HttpObject last = LastHttpContent.EMPTY_LAST_CONTENT;
         if (status.isOk() && isUnary) {
             last = JsonGateway.response(HttpResponseStatus.OK, unaryResponse).setProtocolVersion(version);

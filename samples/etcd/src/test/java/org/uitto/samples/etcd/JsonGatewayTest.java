@@ -153,7 +153,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void removesADisconnectedClientFromTheLockQueue() throws IOException {
+    void removesADisconnectedClientFromTheLockQueue() throws IOException, InterruptedException {
         String lock = "{\"name\":\"ZG9vcg==\"}"; // door
         String waiting =
                 "{\"key\":\"ZG9vci8=\",\"range_end\":\"ZG9vcjA=\",\"count_only\":true}"; // All keys with the prefix
@@ -163,12 +163,12 @@ class JsonGatewayTest {
 
         Socket second = ask("/v3/lock/lock", lock);
         while (!answer("/v3/kv/range", waiting).contains("\"count\":\"2\"")) {
-            Thread.onSpinWait();
+            Thread.sleep(10);
         }
         second.close();
 
         while (!answer("/v3/kv/range", waiting).contains("\"count\":\"1\"")) {
-            Thread.onSpinWait();
+            Thread.sleep(10);
         }
     }
 }

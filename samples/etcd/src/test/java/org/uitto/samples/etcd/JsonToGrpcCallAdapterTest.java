@@ -1,0 +1,67 @@
+package org.uitto.samples.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.ibm.etcd.api.LockGrpc;
+import com.ibm.etcd.api.LockRequest;
+import com.ibm.etcd.api.LockResponse;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A call ends once. The lock and election services release the caller's key when they are notified of a cancellation. */
+class JsonToGrpcCallAdapterTest {
+    private final List<String> notifications = new ArrayList<>();
+    private final EmbeddedChannel connection = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+
+    private final ServerCall.Listener<LockRequest> service = new ServerCall.Listener<>() {
+        @Override
+        public void onCancel() {
+            notifications.add("cancelled");
+        }
+
+        @Override
+        public void onComplete() {
+            notifications.add("completed");
+        }
+    };
+
+    private final JsonToGrpcCallAdapter<LockRequest, LockResponse> call = new JsonToGrpcCallAdapter<>(
+            ServerMethodDefinition.create(LockGrpc.getLockMethod(), (started, headers) -> service),
+            new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/v3/lock/lock"),
+            List.of(LockRequest.getDefaultInstance()),
+            connection.pipeline().firstContext(),
+            Runnable::run,
+            () -> {});
+
+    @AfterEach
+    void close() {
+        connection.finishAndReleaseAll();
+    }
+
+    @Test
+    void aDisconnectAfterTheResponseDoesNotCancelTheCall() {
+        call.close(Status.OK, new Metadata());
+        call.cancel();
+
+        assertEquals(List.of("completed"), notifications);
+    }
+
+    @Test
+    void aDisconnectBeforeTheResponseCancelsTheCall() {
+        call.cancel();
+        call.close(Status.OK, new Metadata());
+
+        assertEquals(List.of("cancelled"), notifications);
+    }
+}

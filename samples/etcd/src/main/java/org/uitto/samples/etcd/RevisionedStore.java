@@ -8,6 +8,7 @@ import com.ibm.etcd.api.TxnResponse;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -21,6 +22,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.LineageAware;
+import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -39,7 +41,7 @@ import org.uitto.samples.etcd.database.ImportBatch;
  * passage of time is replicated as events, see {@link Tick}.
  */
 final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, RevisionedStore.Event, Store>
-        implements LineageAware {
+        implements MemoryLimitAware, LineageAware {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionedStore.class);
 
     /** The name of the actor on every node. */
@@ -167,6 +169,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     private final Consumer<Store> listener;
     private final ReplicaEnvironment environment;
     private final LeaseClock clock;
+    private BooleanSupplier isMemoryFull = () -> false;
 
     /** The lowest revision that may be served. Used by the command handler and the timers only. */
     private long floor;
@@ -189,6 +192,11 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     public void onLineage(Lineage lineage) {
         floor = PostRestoreRevisionCalculator.of(limits.minRevision(), lineage);
         environment.onFloor().accept(floor);
+    }
+
+    @Override
+    public void useMemoryLimit(BooleanSupplier isReached) {
+        isMemoryFull = isReached;
     }
 
     @Override
@@ -275,6 +283,8 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
             return refuse(part.replyTo(), EtcdError.STORE_NOT_EMPTY);
         } else if (part.batch().number() < expected) {
             return Effect().reply(part.replyTo(), new Done(state.revision()));
+        } else if (isMemoryFull.getAsBoolean()) {
+            return refuse(part.replyTo(), EtcdError.NO_SPACE);
         }
         long compaction = limits.compactionOf(state);
         Event imported = new Imported(part.batch());
@@ -320,7 +330,8 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         List<RequestOp> changes = transaction.changes();
         if (changes.isEmpty()) {
             return Effect().reply(replyTo, reply);
-        } else if (limits.isFull(state) && changes.stream().anyMatch(RequestOp::hasRequestPut)) {
+        } else if ((limits.isFull(state) || isMemoryFull.getAsBoolean())
+                && changes.stream().anyMatch(RequestOp::hasRequestPut)) {
             return refuse(replyTo, EtcdError.NO_SPACE);
         }
         List<Event> events = new ArrayList<>();
@@ -350,6 +361,8 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
             return refuse(grant.replyTo(), EtcdError.LEASE_TTL_TOO_LARGE);
         } else if (state.lease(grant.lease()) != null) {
             return refuse(grant.replyTo(), EtcdError.LEASE_EXISTS);
+        } else if (isMemoryFull.getAsBoolean()) {
+            return refuse(grant.replyTo(), EtcdError.NO_SPACE);
         }
         long ttl = Math.max(MIN_TTL_SECONDS, grant.ttlSeconds());
         return Effect()

@@ -79,6 +79,26 @@ class LimitsTest {
     }
 
     @Test
+    void refusesPutsButNotDeletesAtTheMemoryLimitOfANode() {
+        var behavior = new RevisionedStore(new Limits(100, 1_000_000, 1_000_000), committed -> {});
+        var store = Rehearsal.of(behavior);
+        Store state = write(store, store.emptyState(), all(put("k", VALUE))).state();
+
+        behavior.useMemoryLimit(() -> true);
+
+        assertEquals(
+                new RevisionedStore.Refused(EtcdError.NO_SPACE),
+                write(store, state, all(put("more", VALUE))).reply());
+        assertEquals(
+                0,
+                write(store, state, all(delete("k", "l")))
+                        .state()
+                        .latest()
+                        .keys()
+                        .size());
+    }
+
+    @Test
     void countsTheMemoryOverheadOfSmallKeys() {
         var store = store(new Limits(1, 1, 10_000));
         Store state = store.emptyState();

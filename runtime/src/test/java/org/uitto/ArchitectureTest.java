@@ -31,6 +31,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.erasure.ErasingHost;
 import org.uitto.replicated.internal.proxy.CommandRouter;
@@ -231,6 +232,7 @@ class ArchitectureTest {
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
                             CommandRouter.class,
+                            SlicesMovedException.class,
                             CommandTracer.class))));
 
     @ArchTest

@@ -32,7 +32,7 @@ final class RequestBatcher {
     private static final int MAX_BATCH_REQUESTS = 2048;
     private static final int MAX_BATCH_BYTES = 256 * 1024;
 
-    /** A script takes longer than a command, and all batches in flight must complete within the request timeout. */
+    /** A script takes longer than a command, and a batch must complete within the request timeout. */
     private static final int MAX_BATCH_SCRIPTS = 128;
 
     /** Requests that are sent in one message. */
@@ -44,6 +44,17 @@ final class RequestBatcher {
 
         Batch(boolean isReading) {
             this.isReading = isReading;
+        }
+
+        private void add(PendingRequest pending, Request request) {
+            requests.add(pending);
+            for (List<Bytes> command : request.commands()) {
+                scripts += isScript(command.get(0)) ? 1 : 0;
+            }
+        }
+
+        private static boolean isScript(Bytes name) {
+            return name.is("EVALSHA") || name.is("EVAL") || name.is("EVALSHA_RO") || name.is("EVAL_RO");
         }
 
         private boolean isFull() {
@@ -71,6 +82,7 @@ final class RequestBatcher {
     private boolean areReadsFirst;
     private int readsInFlight;
     private int writesInFlight;
+    private int scriptsInFlight;
     private boolean isFlushing;
 
     /**
@@ -115,7 +127,7 @@ final class RequestBatcher {
         }
         round.put(client, isWithReads);
         Batch batch = isWithReads ? reads : writes;
-        batch.requests.add(pending);
+        batch.add(pending, request);
         if (pending.bytes == 0) { // Non-zero for a retry with another leader.
             for (List<Bytes> command : request.commands()) {
                 for (Bytes argument : command) {
@@ -125,9 +137,6 @@ final class RequestBatcher {
             client.pendingBytes += pending.bytes;
         }
         batch.bytes += pending.bytes;
-        for (List<Bytes> command : request.commands()) {
-            batch.scripts += isScript(command.get(0)) ? 1 : 0;
-        }
         if (batch.isFull()) {
             endRound();
         }
@@ -135,10 +144,6 @@ final class RequestBatcher {
             isFlushing = true;
             executor.execute(this::flush);
         }
-    }
-
-    private static boolean isScript(Bytes name) {
-        return name.is("EVALSHA") || name.is("EVAL") || name.is("EVALSHA_RO") || name.is("EVAL_RO");
     }
 
     private void endRound() {
@@ -182,10 +187,15 @@ final class RequestBatcher {
                 .getAsBoolean()) { // A batch that is rejected as a whole is retried, and nothing may overtake it.
             return readsInFlight + writesInFlight == 0;
         }
+        // Scripts keep the leader's thread busy, so further batches would only be smaller and wait there.
+        if (batch.scripts > 0 && scriptsInFlight > 0) {
+            return false;
+        }
         return batch.isReading ? readsInFlight < MAX_READS_IN_FLIGHT : writesInFlight < MAX_WRITES_IN_FLIGHT;
     }
 
     private void count(Batch batch, int change) {
+        scriptsInFlight += change * batch.scripts;
         if (batch.isReading) {
             readsInFlight += change;
         } else {

@@ -75,16 +75,21 @@ class RequestBatcherTest {
     }
 
     @Test
-    void splitsALongPipelineOfScripts() {
+    void sendsScriptsInLimitedBatchesOneAtATime() {
         open();
         Client client = PendingRequestsTest.client();
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 200; i++) {
             Request request = Request.command(i, false, List.of(Bytes.of("evalsha")));
             batcher.add(new PendingRequest(client, request, 0), request, false);
         }
         runPendingTasks();
+        assertEquals(1, sentBatches.size());
 
-        assertEquals(List.of(128, 128, 44), sentBatches.stream().map(List::size).toList());
+        answers.get(0).complete(new Answers(List.of()));
+        runPendingTasks();
+        batcher.onCompleted(outcomes.get(0).batch());
+
+        assertEquals(List.of(128, 72), sentBatches.stream().map(List::size).toList());
     }
 
     @Test

@@ -167,7 +167,7 @@ public final class Operations {
      * @param timeout the timeout for each group
      */
     public CompletionStage<NodeStatus> statuses(Duration timeout) {
-        return adminClient.local(hosting.running(), timeout).thenApply(Operations::nodeStatus);
+        return adminClient.local(hosting.listed(), timeout).thenApply(Operations::nodeStatus);
     }
 
     /**
@@ -202,10 +202,10 @@ public final class Operations {
                 backupAdapter::contactsOf,
                 node -> Optional.ofNullable(settings.members().contacts().get(node))
                         .map(Contact::toString),
-                () -> hosting.running().keySet(),
+                () -> hosting.listed().keySet(),
                 timeout);
         return adminClient
-                .local(hosting.running(), timeout)
+                .local(hosting.listed(), timeout)
                 .thenCompose(check::of)
                 .thenApply(Readiness::new);
     }
@@ -218,7 +218,7 @@ public final class Operations {
      */
     public void watch(Duration interval, ActorRef<? super StatusChange> listener) {
         system.systemActorOf(
-                StatusWatcher.create(hosting::running, interval, listener),
+                StatusWatcher.create(hosting::listed, interval, listener),
                 "uitto-watch-" + watches.incrementAndGet(),
                 DispatcherSelector.fromConfig(settings.raftDispatcher()));
     }
@@ -315,6 +315,12 @@ public final class Operations {
     @InternalApi
     public SplitChecks splitChecks() {
         return splitChecks;
+    }
+
+    /** Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. Not for users. */
+    @InternalApi
+    public void hideUntil(String name, CompletionStage<?> isInUse) {
+        hosting.hideUntil(new GroupId(name), isInUse);
     }
 
     private static NodeStatus nodeStatus(NodeReplicas replicas) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -27,6 +28,11 @@ public interface BackupCluster {
 
     /** Returns a commit index of {@code group} that covers everything acknowledged before this call. */
     CompletionStage<Long> committedIndex(GroupId group);
+
+    /** Reads the layout of an entity type. */
+    default CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
+        return CompletableFuture.completedFuture(EntityLayoutReader.Layout.UNSPLIT);
+    }
 
     /** Sends a request to the {@code BackupSource} of the node at {@code contact}, and returns its reply. */
     <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> request, Duration timeout);

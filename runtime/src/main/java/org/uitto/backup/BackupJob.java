@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +27,7 @@ final class BackupJob {
 
     private final BackupCluster backupCluster;
     private final Backups.Wanted request;
-    private final List<String> fullInstead = new ArrayList<>();
+    private final Set<String> fullInstead = new LinkedHashSet<>();
     private final Map<String, String> failed = new TreeMap<>();
     private final Set<String> unresponsive = new TreeSet<>();
 
@@ -52,14 +53,16 @@ final class BackupJob {
                                 .toString())));
         before.ifPresent(earlier -> reportMissingGroups(earlier, groups));
         try (BackupWriter writer = BackupWriter.create(file, label)) {
-            for (GroupId group : groups) {
-                writeIfPossible(writer, group, before);
+            writeAll(writer, groups, before);
+            if (writer.mark().groups() == 0) {
+                throw new UnusableBackupException(
+                        failed.isEmpty()
+                                ? groups + " own no slices: their splits were cancelled."
+                                : String.join(" ", new LinkedHashSet<>(failed.values())));
             }
-            if (failed.keySet().containsAll(groups.stream().map(GroupId::value).toList())) {
-                throw new UnusableBackupException(String.join(" ", failed.values()));
-            }
+            fullInstead.removeAll(failed.keySet());
             BackupSummary summary = writer.finish();
-            return new BackupReport(file, Files.size(file), summary, fullInstead, failed, unresponsive);
+            return new BackupReport(file, Files.size(file), summary, List.copyOf(fullInstead), failed, unresponsive);
         }
     }
 
@@ -69,7 +72,7 @@ final class BackupJob {
         for (GroupId group : groups) {
             try {
                 return new SnapshotAndLogCopier(backupCluster, group, request.timeout(), unresponsive)
-                        .source()
+                        .source(false)
                         .extent()
                         .cluster();
             } catch (UnusableBackupException e) {
@@ -89,14 +92,39 @@ final class BackupJob {
         }
     }
 
-    /** Writes one group, or records its failure so that the other groups are still backed up. */
-    private void writeIfPossible(BackupWriter writer, GroupId group, Optional<Contents> before) throws IOException {
+    /** Writes the groups, and records failures so that the other groups are still backed up. */
+    private void writeAll(BackupWriter writer, Collection<GroupId> groups, Optional<Contents> before)
+            throws IOException {
+        Map<String, List<GroupId>> byEntityType = new TreeMap<>();
+        for (GroupId group : groups) {
+            Optional<String> type = EntityTypeCopier.typeOf(group);
+            if (type.isPresent()) {
+                byEntityType
+                        .computeIfAbsent(type.get(), added -> new ArrayList<>())
+                        .add(group);
+            } else {
+                writeIfPossible(writer, group, false, before).ifPresent(reason -> failed.put(group.value(), reason));
+            }
+        }
+        for (Map.Entry<String, List<GroupId>> type : byEntityType.entrySet()) {
+            failed.putAll(new EntityTypeCopier(backupCluster, type.getKey())
+                    .copy(
+                            writer,
+                            type.getValue(),
+                            (group, needsSnapshot) -> writeIfPossible(writer, group, needsSnapshot, before)));
+        }
+    }
+
+    /** Writes one group, or returns the reason why that is not possible. */
+    private Optional<String> writeIfPossible(
+            BackupWriter writer, GroupId group, boolean needsSnapshot, Optional<Contents> before) throws IOException {
         BackupWriter.Mark begin = writer.mark();
         try {
-            write(writer, group, before);
+            write(writer, group, needsSnapshot, before);
+            return Optional.empty();
         } catch (UnusableBackupException e) {
             writer.truncateTo(begin);
-            failed.put(group.value(), String.valueOf(e.getMessage()));
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
@@ -149,12 +177,13 @@ final class BackupJob {
         return found;
     }
 
-    private void write(BackupWriter writer, GroupId group, Optional<Contents> before) throws IOException {
+    private void write(BackupWriter writer, GroupId group, boolean needsSnapshot, Optional<Contents> before)
+            throws IOException {
         Optional<BackupSummary.Ending> earlier = before.flatMap(contents -> contents.endingOf(group));
         BackupWriter.Mark begin = writer.mark();
         SnapshotAndLogCopier copy = new SnapshotAndLogCopier(backupCluster, group, request.timeout(), unresponsive);
         for (int attempt = 1; ; attempt++) {
-            SnapshotAndLogCopier.Source source = copy.source();
+            SnapshotAndLogCopier.Source source = copy.source(needsSnapshot);
             boolean isIncremental = earlier.isPresent()
                     && copy.reachesBackTo(
                             source, earlier.get().last(), earlier.get().configuration());

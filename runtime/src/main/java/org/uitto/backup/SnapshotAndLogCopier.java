@@ -84,8 +84,10 @@ final class SnapshotAndLogCopier {
     /**
      * Returns a replica that has everything acknowledged before this call. Prefers a follower, which is less busy than
      * the leader.
+     *
+     * @param needsSnapshot whether the log alone is not enough, because the group did not start with an empty state
      */
-    Source source() throws IOException {
+    Source source(boolean needsSnapshot) throws IOException {
         long committed;
         try {
             committed = cluster.committedIndex(group).toCompletableFuture().join();
@@ -101,6 +103,7 @@ final class SnapshotAndLogCopier {
             List<Source> current = BackupSourceSelector.among(group, replies);
             Optional<Source> best = current.stream()
                     .filter(reply -> reply.extent().sound() && reply.extent().commitIndex() >= committed)
+                    .filter(reply -> !needsSnapshot || reply.snapshot().isPresent())
                     .max(Comparator.comparing((Source reply) -> !reply.extent().leads())
                             .thenComparing(reply -> reply.extent().commitIndex()));
             if (best.isPresent()) {
@@ -114,8 +117,9 @@ final class SnapshotAndLogCopier {
                         replies.isEmpty()
                                 ? "No node of " + group + " at " + addresses()
                                         + " replies to backup requests. Nodes of version 0.1 do not support backups: update one."
-                                : "No replica of " + group + " has all committed entries up to index " + committed
-                                        + ". See \"status " + group + "\".");
+                                : "No replica of " + group + " has " + (needsSnapshot ? "a snapshot and " : "")
+                                        + "all committed entries up to index " + committed + ". See \"status " + group
+                                        + "\".");
             }
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }

@@ -129,6 +129,13 @@ public final class ClusterSharding implements Extension {
         return groupsOf(typeKey).count(timeout);
     }
 
+    /** Counts the entities of one of the groups of {@code layout}. Not for users. */
+    @InternalApi
+    public CompletionStage<Integer> count(
+            EntityTypeKey<?> typeKey, GroupLayout layout, EntityGroup group, Duration timeout) {
+        return groupsOf(typeKey).count(layout.rangeOf(layout.ownerOf(group.minSlice())), timeout);
+    }
+
     /**
      * Lists one page of the entity ids of a type. Entities that are created or deleted during paging may or may not be
      * listed; all others are listed exactly once.

@@ -77,8 +77,8 @@ public final class Entity<Command, E> {
 
     /**
      * Returns a copy that spreads the entities over {@code count} groups, overriding {@code uitto.entities.groups}.
-     * Each group has its own log, leader and snapshots. The count is fixed when the type is first used, and cannot
-     * change while its data exists. Must be the same on every node.
+     * Each group has its own log, leader and snapshots. The count applies when the type is first used; after that,
+     * only {@link EntitySplitting} adds groups. Must be the same on every node, and stay the same after a split.
      *
      * @throws IllegalArgumentException if {@code count} is less than 1 or more than 128
      */

@@ -12,16 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param onLayout receives each committed layout, in the first group
  * @param onLeadership receives whether this node leads the group
  * @param handovers shared by this node's groups of the type
+ * @param usage receives its size and load; null unless automatic splitting is on
  */
 record EntityHostParameters(
         @Nullable SliceRange range,
         int groups,
         Consumer<GroupLayout> onLayout,
         Consumer<Boolean> onLeadership,
-        Handovers handovers) {
+        Handovers handovers,
+        @Nullable GroupUsage usage) {
     /** Creates the parameters of a group that is never split. */
     EntityHostParameters(@Nullable SliceRange range, int groups, Consumer<GroupLayout> onLayout) {
-        this(range, groups, onLayout, isLeader -> {}, new Handovers());
+        this(range, groups, onLayout, isLeader -> {}, new Handovers(), null);
     }
 
     /** Returns the parameters for all entities of a type in one group. */

@@ -65,6 +65,11 @@ class EntityNode {
         Raft.get(system).start(actor);
     }
 
+    /** Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. */
+    void hideUntil(String group, CompletionStage<?> isInUse) {
+        Raft.get(system).operations().hideUntil(group, isInUse);
+    }
+
     void stop(String group) {
         Raft.get(system).stop(group);
     }

@@ -100,6 +100,19 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
                 : Optional.of(splits.get(splits.size() - 1)).filter(Split::isPending);
     }
 
+    /** Returns the splits that have moved slices in this layout but not in {@code next}, which then comes from a restore. */
+    List<Split> undoneIn(GroupLayout next) {
+        return splits.stream()
+                .filter(Split::isEffective)
+                .filter(split -> {
+                    int index = split.number() - initialGroups;
+                    return index >= next.splits.size()
+                            || !next.splits.get(index).isEffective()
+                            || next.splits.get(index).firstSlice() != split.firstSlice();
+                })
+                .toList();
+    }
+
     /** Returns the number that the next new group gets. */
     int nextNumber() {
         return initialGroups + splits.size();

@@ -18,6 +18,11 @@ final class Handovers {
         return states.computeIfAbsent(group, number -> new CompletableFuture<>());
     }
 
+    /** Forgets the initial state of a group whose split has ended. A parent that this node has left never releases it. */
+    synchronized void forget(int group) {
+        states.remove(group);
+    }
+
     /** Offers the handover in the committed state of a group, and forgets an earlier one that it has released. */
     synchronized void update(Entities parent) {
         int number = SplitHandler.rangeOf(parent).number();

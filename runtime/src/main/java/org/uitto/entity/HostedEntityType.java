@@ -3,8 +3,11 @@ package org.uitto.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,6 +27,9 @@ final class HostedEntityType<Command> {
     /** Bounds how long a split waits for a member that is not in the first group. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+    /** How much later than the layout this node's replica of a parent may learn of a cut. */
+    private static final Duration HANDOVER_DELAY = Duration.ofSeconds(5);
+
     private final ActorSystem<?> system;
     private final EntityNode node;
     private final Entity<Command, ?> entity;
@@ -32,9 +38,14 @@ final class HostedEntityType<Command> {
     private final int configuredCount;
     private final Handovers handovers = new Handovers();
     private final SplitCoordinator coordinator;
+    private final AutoSplitter autoSplitter;
 
     // The fields below are guarded by this object's lock.
     private final Set<Integer> running = new HashSet<>();
+
+    /** The groups that wait for their slices, by number. They do not count for the health of this node yet. */
+    private final Map<Integer, CompletableFuture<Boolean>> planned = new HashMap<>();
+
     private GroupLayout layout = GroupLayout.of(0);
     private Consumer<GroupLayout> store = stored -> {};
 
@@ -50,6 +61,7 @@ final class HostedEntityType<Command> {
         this.router = router;
         this.configuredCount = entity.groups(system.settings().config());
         this.coordinator = new SplitCoordinator(node, key);
+        this.autoSplitter = new AutoSplitter(router, key);
     }
 
     /**
@@ -61,10 +73,16 @@ final class HostedEntityType<Command> {
         if (isFirst) {
             store = node.layoutStore(key, this::onLayout);
         }
+        Consumer<Boolean> onLeadership = isLeader -> autoSplitter.onLeadership(0, isLeader);
         start(
                 SliceRange.of(0, configuredCount),
                 new EntityHostParameters(
-                        null, configuredCount, this::onCommitted, coordinator::onLeadership, handovers));
+                        null,
+                        configuredCount,
+                        this::onCommitted,
+                        onLeadership.andThen(coordinator::onLeadership),
+                        handovers,
+                        autoSplitter.usageOf(0)));
         running.clear();
         startOthers();
         if (isFirst) {
@@ -161,10 +179,42 @@ final class HostedEntityType<Command> {
             if (isCancelled && running.remove(number)) {
                 node.stop(GroupLayout.nameOf(key, number));
             } else if (!isCancelled && running.add(number)) {
-                SliceRange range = layout.originalRangeOf(number);
-                start(range, new EntityHostParameters(range, range.groups(), any -> {}, isLeader -> {}, handovers));
+                startOther(layout.originalRangeOf(number));
             }
         }
+        planned.entrySet().removeIf(group -> revealIfDue(splitOf(group.getKey()), group.getValue()));
+        layout.splits().stream().filter(split -> !split.isPending()).forEach(split -> handovers.forget(split.number()));
+    }
+
+    private void startOther(SliceRange range) {
+        int number = range.number();
+        if (number >= layout.initialGroups() && splitOf(number).isBeforeCut()) {
+            CompletableFuture<Boolean> isInUse = planned.computeIfAbsent(number, added -> new CompletableFuture<>());
+            handovers.initialStateOf(number).thenRun(() -> isInUse.complete(true));
+            node.hideUntil(range.groupOf(key), isInUse);
+        }
+        start(
+                range,
+                new EntityHostParameters(
+                        range,
+                        range.groups(),
+                        any -> {},
+                        isLeader -> autoSplitter.onLeadership(number, isLeader),
+                        handovers,
+                        autoSplitter.usageOf(number)));
+    }
+
+    /** Stops hiding a new group that has not got its entities on this node. Returns whether that is due. */
+    private boolean revealIfDue(Split split, CompletableFuture<Boolean> isInUse) {
+        if (split.isBeforeCut()) {
+            return false;
+        } else if (split.phase() == Split.Phase.CANCELLED) {
+            return true; // Its name is never used again.
+        }
+        boolean expectsHandover =
+                split.members().containsKey(system.settings().config().getString("uitto.node"));
+        node.schedule(expectsHandover ? HANDOVER_DELAY : Duration.ZERO, () -> isInUse.complete(true));
+        return true;
     }
 
     private Split splitOf(int number) {

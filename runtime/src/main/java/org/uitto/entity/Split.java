@@ -47,6 +47,11 @@ public record Split(int number, int parent, int firstSlice, int endSlice, Phase 
         return phase != Phase.PLANNED && phase != Phase.CANCELLED;
     }
 
+    /** Returns whether the split is pending, and its parent may still have the slices. */
+    boolean isBeforeCut() {
+        return phase == Phase.PLANNED || phase == Phase.CUTTING;
+    }
+
     Split in(Phase next) {
         boolean hasEnded = next == Phase.DONE || next == Phase.CANCELLED;
         return new Split(number, parent, firstSlice, endSlice, next, hasEnded ? Map.of() : members);

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.entity.Split.Phase;
+import org.uitto.internal.admin.SplitChecks;
+import org.uitto.replicated.Consistency;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -36,6 +39,7 @@ final class SplitCoordinator {
     /** The split in the phase that this node works on, and when it started to. */
     private @Nullable Split current;
 
+    private SplitChecks.ReplicationTarget replicated = new SplitChecks.ReplicationTarget();
     private long sinceNanos;
     private long warnedAtNanos;
 
@@ -70,6 +74,7 @@ final class SplitCoordinator {
             return;
         } else if (!split.equals(current)) {
             current = split;
+            replicated = new SplitChecks.ReplicationTarget();
             sinceNanos = node.nanoTime();
             warnedAtNanos = sinceNanos;
         }
@@ -85,20 +90,33 @@ final class SplitCoordinator {
         String group = GroupLayout.nameOf(key, split.number());
         return switch (split.phase()) {
             case PLANNED ->
-                elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0
-                        ? completedFuture(Optional.of(Phase.CANCELLED))
-                        : then(node.checks().isReadyForCut(parent, group), Phase.CUTTING);
-            case CUTTING ->
-                then(
-                        node.ask(parent, replyTo -> new SplitCommand.MoveSlices<>(split, replyTo), REQUEST_TIMEOUT),
-                        Phase.CUT);
-            case CUT ->
-                node.checks().membersWithoutSnapshot(parent, group).thenApply(members -> {
-                    if (!members.isEmpty()) {
-                        throw new IllegalStateException("Its members " + members + " have no snapshot yet");
+                hasCut(parent, split).thenCompose(isCut -> {
+                    if (isCut || elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0) {
+                        return completedFuture(Optional.of(isCut ? Phase.CUTTING : Phase.CANCELLED));
                     }
-                    return Optional.of(Phase.RELEASING);
+                    return then(
+                            node.checks()
+                                    .isReadyForCut(parent, group)
+                                    .thenCombine(
+                                            node.checks().votersBehind(key.group(), replicated),
+                                            (isReady, voters) -> isReady && voters.isEmpty()),
+                            Phase.CUTTING);
                 });
+            case CUTTING -> then(cut(parent, split), Phase.CUT);
+            case CUT ->
+                cut(parent, split) // Again, because a recovery of the parent may have lost it.
+                        .thenCompose(isCut -> node.checks()
+                                .membersWithoutSnapshot(parent, group)
+                                .thenCombine(node.checks().votersBehind(parent, replicated), (members, voters) -> {
+                                    if (!members.isEmpty()) {
+                                        throw new IllegalStateException(
+                                                "Its members " + members + " have no snapshot yet");
+                                    } else if (!voters.isEmpty()) {
+                                        throw new IllegalStateException("The voters " + voters + " of " + parent
+                                                + " have not stored the cut yet");
+                                    }
+                                    return Optional.of(Phase.RELEASING);
+                                }));
             case RELEASING ->
                 then(
                         node.ask(
@@ -108,6 +126,22 @@ final class SplitCoordinator {
                         Phase.DONE);
             case DONE, CANCELLED -> completedFuture(Optional.empty());
         };
+    }
+
+    private CompletionStage<Boolean> cut(String parent, Split split) {
+        return node.ask(parent, replyTo -> new SplitCommand.MoveSlices<>(split, replyTo), REQUEST_TIMEOUT);
+    }
+
+    /** A parent has the cut of a planned split only if a recovery of the first group has lost the later phases. */
+    private CompletionStage<Boolean> hasCut(String parent, Split split) {
+        return node.<Integer>query(
+                        parent,
+                        Consistency.linearizable(),
+                        replyTo -> new SplitCommand.CountSlices<>(split.endSlice(), replyTo),
+                        REQUEST_TIMEOUT)
+                .thenApply(count -> false)
+                .exceptionallyCompose(
+                        failure -> EntityTypeRouter.isMoved(failure) ? completedFuture(true) : failedFuture(failure));
     }
 
     private static CompletionStage<Optional<Phase>> then(CompletionStage<Boolean> isComplete, Phase next) {
@@ -132,7 +166,7 @@ final class SplitCoordinator {
         if (split.phase() == Phase.CANCELLED) {
             LOG.warn(
                     "The split of {} was cancelled, because {} did not bootstrap on its voters within {}. Nothing has"
-                            + " moved. Check that these nodes are up and host entity type {}, then split again.",
+                            + " moved. Check that these nodes and the voters of the first group are up and host entity type {}, then split again.",
                     parent,
                     group,
                     Durations.format(BOOTSTRAP_TIMEOUT),

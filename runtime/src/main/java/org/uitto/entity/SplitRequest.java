@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicationException;
@@ -27,6 +28,7 @@ final class SplitRequest {
     private final CompletableFuture<EntityGroup> result = new CompletableFuture<>();
 
     // Steps run one after another, on any thread.
+    private volatile Consumer<GroupLayout> precondition = layout -> {};
     private volatile int slice = UNKNOWN;
     private volatile int proposedNumber = UNKNOWN;
     private volatile String progress = "its first group has not replied";
@@ -39,6 +41,12 @@ final class SplitRequest {
         this.key = key;
         this.sliceChooser = sliceChooser;
         this.timeout = timeout;
+    }
+
+    /** Makes the request fail if {@code check} throws for the layout that the split would be added to. Call before {@link #run}. */
+    SplitRequest onlyIf(Consumer<GroupLayout> check) {
+        precondition = check;
+        return this;
     }
 
     CompletionStage<EntityGroup> run() {
@@ -91,6 +99,7 @@ final class SplitRequest {
             throw new IllegalStateException("Entity type " + key.name() + " cannot be split again: it has reached the"
                     + " limit of " + GroupLayout.MAX_SPLITS + " splits, including cancelled ones.");
         }
+        precondition.accept(layout);
         progress = "nothing has moved, because " + parent + " has no leader or its members are changing";
         return node.checks()
                 .membersForSplit(key.group(), parent)
@@ -103,6 +112,13 @@ final class SplitRequest {
                 new Split(layout.nextNumber(), parent.number(), slice, parent.endSlice(), Split.Phase.PLANNED, members);
         proposedNumber = split.number();
         progress = "it was requested, and may still take place";
-        return node.ask(key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split, replyTo), REQUEST_TIMEOUT);
+        // A client that knows of no split learns of cancelled ones only from this reply.
+        return node.<GroupLayout>ask(
+                        key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split, replyTo), REQUEST_TIMEOUT)
+                .thenApply(current -> {
+                    router.offer(current);
+                    proposedNumber = current.splits().contains(split) ? split.number() : UNKNOWN;
+                    return current;
+                });
     }
 }

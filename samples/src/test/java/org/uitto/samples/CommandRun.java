@@ -3,15 +3,24 @@ package org.uitto.samples;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import org.uitto.tools.cli.OperatorCommand;
 import picocli.CommandLine;
 
 /** The exit code and the output of a command that was run in this process. */
 record CommandRun(int exitCode, String out, String err) {
     static CommandRun of(String... arguments) {
+        return of(Main.commandLine(), arguments);
+    }
+
+    /** Runs a command of {@code config/uitto}. */
+    static CommandRun ofOperator(String... arguments) {
+        return of(new OperatorCommand().parser(), arguments);
+    }
+
+    private static CommandRun of(CommandLine parser, String[] arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine commands =
-                Main.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+        CommandLine commands = parser.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
         return new CommandRun(commands.execute(arguments), out.toString(), err.toString());
     }
 

@@ -84,6 +84,7 @@ class OperateTest {
                         "snapshot",
                         "erase",
                         "members",
+                        "split",
                         "balance",
                         "upgrade",
                         "backup",

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
@@ -50,6 +52,11 @@ public final class SplitChecks {
         NONE
     }
 
+    /** The log index that {@link #votersBehind} waits for: the leader's last one at the first call. */
+    public static final class ReplicationTarget {
+        private final AtomicLong index = new AtomicLong(Long.MAX_VALUE);
+    }
+
     private final Groups groups;
 
     /** The first status of each replica that showed a compaction which was not known to be durable. */
@@ -76,6 +83,7 @@ public final class SplitChecks {
         return groups.leader(firstGroup).thenCombine(groups.leader(parent), (first, status) -> {
             first.ifPresent(SplitChecks::requireThirdVersion);
             status.ifPresent(SplitChecks::requireThirdVersion);
+            first.ifPresent(SplitChecks::votersThatAreUp);
             return first.flatMap(found -> status)
                     .filter(leader -> !leader.configuration().isJoint()
                             && leader.configuration().target().isEmpty())
@@ -100,8 +108,9 @@ public final class SplitChecks {
                 .map(PeerStatus::node)
                 .toList();
         if (!down.isEmpty()) {
-            throw new IllegalStateException("Group " + leader.group() + " cannot be split while its voters " + down
-                    + " do not reply, because a new group needs all its members. Start or replace them.");
+            throw new IllegalStateException(
+                    "The voters " + down + " of " + leader.group()
+                            + " do not reply. A split needs all voters of its group and of the type's first group. Start or replace them.");
         }
         Map<String, String> voters = new TreeMap<>();
         members.voters()
@@ -127,6 +136,25 @@ public final class SplitChecks {
                                         .members()
                                         .keySet()
                                         .containsAll(to.get().configuration().voters()));
+    }
+
+    /**
+     * Returns the voters that have not stored all entries which were committed before the first call with {@code target}.
+     * Once there are none, these entries survive a recovery from any single voter.
+     *
+     * @return fails with an {@link IllegalStateException} if the group has no leader
+     */
+    public CompletionStage<List<String>> votersBehind(String group, ReplicationTarget target) {
+        return requireLeader(group).thenApply(leader -> {
+            long index = target.index.accumulateAndGet(leader.lastLog().index(), Math::min);
+            Stream<NodeId> followers = leader.peers().stream()
+                    .filter(peer -> leader.configuration().isVoter(peer.node()) && peer.matchIndex() < index)
+                    .map(PeerStatus::node);
+            return Stream.concat(
+                            Stream.of(leader.node()).filter(own -> leader.log().durableIndex() < index), followers)
+                    .map(NodeId::value)
+                    .toList();
+        });
     }
 
     private static boolean isBootstrapped(GroupStatus leader) {

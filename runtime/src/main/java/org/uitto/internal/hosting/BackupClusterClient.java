@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.backup.BackupCluster;
+import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.KeeperMessage;
 import org.uitto.backup.internal.RepeatedAsk;
 import org.uitto.backup.internal.source.BackupSource;
@@ -111,6 +113,15 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     @Override
     public CompletionStage<Long> committedIndex(GroupId group) {
         return hosting.eventPages(group).committedIndex();
+    }
+
+    @Override
+    public CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
+        return ServiceLoader.load(EntityLayoutReader.class, EntityLayoutReader.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/"
+                        + EntityLayoutReader.class.getName() + ". Keep that file when you repackage Uitto."))
+                .read(system, entityType);
     }
 
     @Override

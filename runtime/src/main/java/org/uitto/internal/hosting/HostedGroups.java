@@ -5,9 +5,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -46,6 +49,8 @@ final class HostedGroups {
     private final ActorRef<Object> watcher;
 
     private final SortedMap<GroupId, ActorRef<ReplicaInput>> running = new ConcurrentSkipListMap<>();
+
+    private final Set<GroupId> hidden = ConcurrentHashMap.newKeySet();
 
     // The fields below are guarded by this object's lock.
     private final Map<GroupId, Lifecycle> groups = new HashMap<>();
@@ -217,6 +222,26 @@ final class HostedGroups {
         return CompletableFuture.allOf(running().values().stream()
                 .map(replica -> transferLeadership(replica).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
+    }
+
+    /** Leaves {@code group} out of {@link #listed} until {@code isInUse} completes. */
+    void hideUntil(GroupId group, CompletionStage<?> isInUse) {
+        hidden.add(group);
+        isInUse.thenRun(() -> hidden.remove(group));
+    }
+
+    /** Returns the running replicas that operators see and that count for the health of this node, sorted by group name. */
+    SortedMap<GroupId, ActorRef<ReplicaInput>> listed() {
+        if (hidden.isEmpty()) {
+            return running();
+        }
+        SortedMap<GroupId, ActorRef<ReplicaInput>> listed = new TreeMap<>();
+        running.forEach((group, replica) -> {
+            if (!hidden.contains(group)) {
+                listed.put(group, replica);
+            }
+        });
+        return listed;
     }
 
     /** Returns a live view of the running replicas, sorted by group name. */

@@ -163,7 +163,7 @@ public final class LocalReplicaRunner {
         this.supervisor = new ReplicaSupervisor(system, hosted, criticalActors, this::start);
         settings.node().ifPresent(self -> {
             criticalActors.add(system.systemActorOf(
-                    GroupDirectory.create(() -> hosted.running().keySet()), Members.GROUPS, raftProps()));
+                    GroupDirectory.create(() -> hosted.listed().keySet()), Members.GROUPS, raftProps()));
             criticalActors.add(system.systemActorOf(
                     BackupSource.create(
                             group -> Optional.ofNullable(hosted.running().get(group))
@@ -312,6 +312,16 @@ public final class LocalReplicaRunner {
         return hosted.transferAllLeaderships().thenApply(ignored -> Done.getInstance());
     }
 
+    /** Leaves {@code group} out of {@link #listed} until {@code isInUse} completes. */
+    public void hideUntil(GroupId group, CompletionStage<?> isInUse) {
+        hosted.hideUntil(group, isInUse);
+    }
+
+    /** Returns the running replicas that operators see and that count for the health of this node. */
+    public SortedMap<GroupId, ActorRef<ReplicaInput>> listed() {
+        return hosted.listed();
+    }
+
     /** Returns a live view of the running replicas, sorted by group name. */
     public SortedMap<GroupId, ActorRef<ReplicaInput>> running() {
         return hosted.running();
@@ -368,6 +378,7 @@ public final class LocalReplicaRunner {
         localContacts.put(group, contacts);
         AgreedProtocolVersion version = NestedBehaviorHost.versionFor(behavior);
         version.whenAtLeast(ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
+        RemovalObserver removal = new RemovalObserver(system, self, () -> supervisor.restart(group, start));
         ReplicaSetup setup = new ReplicaSetup(
                 self,
                 settings.replica(),
@@ -381,6 +392,7 @@ public final class LocalReplicaRunner {
                         contacts,
                         version,
                         behavior instanceof NestedBehaviorHost host && host.inheritsState(),
+                        behavior instanceof NestedBehaviorHost ? removal : RoleObserver.NONE,
                         notices),
                 raftProps(),
                 ClusterClock.get(system)::millis,
@@ -391,7 +403,8 @@ public final class LocalReplicaRunner {
                         EventRetention.persistenceId(group, self),
                         Optional.of(pages(group, contacts::all, Optional::empty, EVENT_SEARCH_TIMEOUT))),
                 version,
-                () -> contacts.isLeftOut(self));
+                () -> contacts.isLeftOut(self),
+                removal::isStateless);
         return new GroupMdc(group, self)
                 .on(ReplicaInput.class, Replica.create(setup, behavior, () -> hosted.onSelfStop(group, start)));
     }
@@ -470,6 +483,7 @@ public final class LocalReplicaRunner {
             GroupContacts contacts,
             AgreedProtocolVersion version,
             boolean inheritsState,
+            RoleObserver removal,
             ActorRef<StateMachineNotification> stateMachine) {
         ActorRef<NodeHub.Message> hub = this.hub.orElseThrow();
         Optional<EventHistoryLossCheck> history = historyCheck(group);
@@ -489,6 +503,7 @@ public final class LocalReplicaRunner {
                         .and(supervisor.observer(group, own.start()))
                         .and(pluginWatcher)
                         .and(version)
+                        .and(removal)
                         .and(history.isPresent() ? history.get() : RoleObserver.NONE)
                         .and(clusterLog.observer(self)),
                 index -> history.map(check -> check.isCopied(index)).orElse(true),

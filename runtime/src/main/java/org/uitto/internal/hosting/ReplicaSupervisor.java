@@ -102,7 +102,7 @@ final class ReplicaSupervisor {
     }
 
     /** Restarts the replica, unless it was stopped or restarted in the meantime. */
-    private void restart(GroupId group, int incarnation) {
+    void restart(GroupId group, int incarnation) {
         ReplicaDefinition actor = actors.get(group);
         if (actor != null && isRunning(group, incarnation)) {
             hosted.stop(group);

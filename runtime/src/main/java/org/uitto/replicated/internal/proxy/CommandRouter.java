@@ -131,6 +131,11 @@ public final class CommandRouter {
         change(current, actors);
     }
 
+    /** Tells {@code proxy} that a restore has undone the split that created its group. */
+    public static void onUndone(ActorRef<Object> proxy) {
+        proxy.tell(new MovedCommands.Undone());
+    }
+
     /** Holds the commands whose destination differs from that in {@code earlier}, until their former proxies have drained. */
     private void change(Routes earlier, List<ActorRef<Object>> actors) {
         List<ActorRef<Object>> losers = earlier.losersTo(actors);

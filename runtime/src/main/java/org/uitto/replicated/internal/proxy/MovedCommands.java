@@ -37,6 +37,9 @@ final class MovedCommands {
      */
     record Drain(Consumer<List<Object>> onDrained) implements Request {}
 
+    /** Reports that a restore has undone the split that created the group, so another group may get its name. */
+    record Undone() implements Request {}
+
     private record Draining(Set<PendingCommand> earlier, Drain request) {}
 
     private final CommandQueue queue;
@@ -55,8 +58,8 @@ final class MovedCommands {
             earlier.addAll(refused);
             drains.add(new Draining(earlier, drain));
             check();
-        } else {
-            router = (Subscribe) request;
+        } else if (request instanceof Subscribe subscribe) {
+            router = subscribe;
         }
     }
 

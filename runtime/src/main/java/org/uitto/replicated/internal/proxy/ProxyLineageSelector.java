@@ -28,11 +28,17 @@ final class ProxyLineageSelector {
     private Optional<LeaderInfo> successor = Optional.empty();
     private boolean isConfirmedInGracePeriod;
     private int refusedId = Lineage.NO_ID;
+    private int abandonedId = Lineage.NO_ID;
     private String refusal = "";
 
     /** Returns the followed lineage; unknown until a leader has reported one. */
     Lineage lineage() {
         return lineage;
+    }
+
+    /** Lets an unrelated history succeed the followed one, whose group is known to no longer exist. */
+    void abandon() {
+        abandonedId = lineage.currentId();
     }
 
     Verdict judge(LeaderInfo info) {
@@ -47,7 +53,9 @@ final class ProxyLineageSelector {
         } else if (!other.isKnown()) {
             return Verdict.IGNORE; // The replica repeats its reply when it knows its lineage.
         }
-        return other.supersedes(lineage) ? considerSuccessor(info, other) : refuse(info, other);
+        return other.supersedes(lineage) || lineage.currentId() == abandonedId
+                ? considerSuccessor(info, other)
+                : refuse(info, other);
     }
 
     private Verdict considerSuccessor(LeaderInfo info, Lineage other) {

@@ -28,7 +28,7 @@ import org.uitto.role.internal.StateMachineNotification.TransferBegun;
 /**
  * Keeps a replica whose group inherits its initial state from applying entries or leading until it has that state, or a
  * snapshot. If neither arrives, it fetches a snapshot from a peer. See {@code docs/internals/mechanisms/splitting.md}.
- * Not thread-safe.
+ * It stays closed in a replica that has started {@linkplain ReplicaSetup#isStateless without its state}. Not thread-safe.
  */
 final class InitialStateGate {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
@@ -72,12 +72,20 @@ final class InitialStateGate {
 
     /** Returns whether the replica has no state yet. */
     boolean isClosed() {
-        return isClosed;
+        return isClosed || isStateless();
+    }
+
+    private boolean isStateless() {
+        return setup.isStateless().getAsBoolean();
     }
 
     /** Returns the notices that the replica, whose gate is closed, must handle now in place of {@code notice}. */
     List<StateMachineNotification> filter(StateMachineNotification notice) {
-        if (notice instanceof SnapshotRestored) {
+        boolean changesState =
+                notice instanceof SnapshotRestored || notice instanceof StateReplaced || notice instanceof Committed;
+        if (changesState && isStateless()) {
+            return List.of();
+        } else if (notice instanceof SnapshotRestored) {
             open(); // The snapshot covers the deferred commits.
         } else if (notice instanceof StateReplaced replaced) {
             open();
@@ -111,6 +119,9 @@ final class InitialStateGate {
 
     /** Opens the gate, and returns the deferred notices. */
     List<StateMachineNotification> open() {
+        if (isStateless()) {
+            return List.of();
+        }
         List<StateMachineNotification> notices = List.copyOf(deferred);
         deferred.clear();
         isClosed = false;
@@ -122,7 +133,7 @@ final class InitialStateGate {
     }
 
     void onCheck() {
-        if (isClosed) {
+        if (isClosed && !isStateless()) {
             scheduleCheck();
             if (!deferred.isEmpty() && ++checkCount > PASSIVE_CHECKS) {
                 isCheckDue = true;

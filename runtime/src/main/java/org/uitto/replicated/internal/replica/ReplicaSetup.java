@@ -30,6 +30,7 @@ import org.uitto.role.internal.StateMachineNotification;
  * @param retention the retention of events beyond log compaction
  * @param version the protocol version that the group has agreed on; must observe {@code raft}
  * @param isNonMember whether this node is not, or no longer, a member, so that its state is stale
+ * @param isStateless whether the replica loads no state, because this node was not a member when it started
  */
 public record ReplicaSetup(
         NodeId self,
@@ -42,7 +43,36 @@ public record ReplicaSetup(
         ConsistencyCheckSetup consistencyCheck,
         EventRetention retention,
         AgreedProtocolVersion version,
-        BooleanSupplier isNonMember) {
+        BooleanSupplier isNonMember,
+        BooleanSupplier isStateless) {
+    /** Creates the setup for a replica that always loads its state. */
+    public ReplicaSetup(
+            NodeId self,
+            ReplicaSettings settings,
+            Function<NodeId, Optional<String>> contactOf,
+            Supplier<List<String>> contacts,
+            Function<ActorRef<StateMachineNotification>, Behavior<RaftInput>> raft,
+            Props raftProps,
+            LongSupplier clock,
+            ConsistencyCheckSetup consistencyCheck,
+            EventRetention retention,
+            AgreedProtocolVersion version,
+            BooleanSupplier isNonMember) {
+        this(
+                self,
+                settings,
+                contactOf,
+                contacts,
+                raft,
+                raftProps,
+                clock,
+                consistencyCheck,
+                retention,
+                version,
+                isNonMember,
+                () -> false);
+    }
+
     /** Creates the setup for a member of a group that stays at the first protocol version. */
     public ReplicaSetup(
             NodeId self,

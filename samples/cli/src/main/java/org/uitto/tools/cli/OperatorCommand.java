@@ -10,6 +10,7 @@ import org.uitto.tools.operations.MembersCommand;
 import org.uitto.tools.operations.RecoverCommand;
 import org.uitto.tools.operations.RestoreCommand;
 import org.uitto.tools.operations.SnapshotCommand;
+import org.uitto.tools.operations.SplitCommand;
 import org.uitto.tools.operations.StatusCommand;
 import org.uitto.tools.operations.TopCommand;
 import org.uitto.tools.operations.TransferCommand;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
             SnapshotCommand.class,
             EraseCommand.class,
             MembersCommand.class,
+            SplitCommand.class,
             BalanceCommand.class,
             UpgradeCommand.class,
             BackupCommand.class,

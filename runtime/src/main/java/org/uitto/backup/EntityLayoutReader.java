@@ -1,0 +1,30 @@
+package org.uitto.backup;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+
+/** Reads which groups an entity type consists of. A service that the entity package provides, because it builds on this one. */
+@InternalApi
+public interface EntityLayoutReader {
+    /**
+     * The groups of an entity type, as far as splits have changed them. Two layouts are equal only if no split has
+     * advanced in between.
+     *
+     * @param groups the groups that own slices; empty if no slices have ever moved
+     * @param withoutSlices the groups of planned and cancelled splits
+     * @param splitOff the groups whose first entities came from another group, and are therefore not in their logs
+     * @param phase the phase of the pending split; empty if there is none
+     * @param isChanging whether the owner of some slices is about to change
+     */
+    record Layout(
+            List<String> groups, Set<String> withoutSlices, Set<String> splitOff, String phase, boolean isChanging) {
+        /** The layout of a type without splits, and of a group that hosts no entities. */
+        public static final Layout UNSPLIT = new Layout(List.of(), Set.of(), Set.of(), "", false);
+    }
+
+    /** Reads the current layout of the entity type with this name. */
+    CompletionStage<Layout> read(ActorSystem<?> system, String type);
+}

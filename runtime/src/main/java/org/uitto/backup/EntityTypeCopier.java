@@ -1,0 +1,124 @@
+package org.uitto.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.uitto.backup.EntityLayoutReader.Layout;
+import org.uitto.log.GroupId;
+
+/**
+ * Copies the groups of one entity type so that each slice is in exactly one of them. The groups are copied at different
+ * instants, so the copy is valid only if no split has advanced meanwhile. A type that was split is copied completely or
+ * not at all. Blocks its thread.
+ */
+final class EntityTypeCopier {
+    private static final Pattern ENTITY_GROUP = Pattern.compile("entities[0-9]*-(.{1,80})");
+    private static final int MAX_ATTEMPTS = 5;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** Longer than a split takes to be cancelled. */
+    private static final Duration SPLIT_TIMEOUT = Duration.ofSeconds(45);
+
+    /** Appends one group to the backup. */
+    interface GroupCopier {
+        /** Returns the reason if the group cannot be copied. Nothing is appended then. */
+        Optional<String> copy(GroupId group, boolean needsSnapshot) throws IOException;
+    }
+
+    private final BackupCluster cluster;
+    private final String type;
+
+    EntityTypeCopier(BackupCluster cluster, String type) {
+        this.cluster = cluster;
+        this.type = type;
+    }
+
+    /** Returns the entity type that a group of this name would belong to. */
+    static Optional<String> typeOf(GroupId group) {
+        Matcher name = ENTITY_GROUP.matcher(group.value());
+        return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
+    }
+
+    /**
+     * Copies the requested groups, and all others of the type if it was split.
+     *
+     * @return the groups that are missing from the backup, each with the reason
+     */
+    Map<String, String> copy(BackupWriter writer, Collection<GroupId> requested, GroupCopier copier)
+            throws IOException {
+        BackupWriter.Mark start = writer.mark();
+        List<String> names = requested.stream().map(GroupId::value).toList();
+        try {
+            for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+                Layout layout = stableLayout();
+                boolean isSplit = !layout.groups().isEmpty();
+                names = isSplit ? layout.groups() : names;
+                Map<String, String> failed = copyEach(names, layout, copier);
+                // During a split, the new group may not have its first snapshot yet.
+                boolean mayRetry = !layout.phase().isEmpty() && attempt < MAX_ATTEMPTS;
+                if (layout.equals(layout()) && (failed.isEmpty() || !mayRetry)) {
+                    if (isSplit && !failed.isEmpty()) {
+                        throw new UnusableBackupException("Entity type " + type
+                                + " was split, so it can only be restored with all its groups. "
+                                + String.join(" ", failed.values()));
+                    }
+                    return failed;
+                }
+                writer.truncateTo(start);
+            }
+            throw new UnusableBackupException("Entity type " + type + " was split while it was being copied, "
+                    + MAX_ATTEMPTS + " times in a row. Run the backup again when the splits are done.");
+        } catch (UnusableBackupException e) {
+            writer.truncateTo(start);
+            Map<String, String> failed = new TreeMap<>();
+            names.forEach(name -> failed.put(name, String.valueOf(e.getMessage())));
+            return failed;
+        }
+    }
+
+    private static Map<String, String> copyEach(List<String> names, Layout layout, GroupCopier copier)
+            throws IOException {
+        Map<String, String> failed = new TreeMap<>();
+        for (String name : names) {
+            if (!layout.withoutSlices().contains(name)) {
+                copier.copy(new GroupId(name), layout.splitOff().contains(name))
+                        .ifPresent(reason -> failed.put(name, reason));
+            }
+        }
+        return failed;
+    }
+
+    /** Waits until every slice has an owner that is not about to change. */
+    private Layout stableLayout() throws UnusableBackupException {
+        long startNanos = System.nanoTime();
+        Layout layout = layout();
+        while (layout.isChanging()) {
+            if (System.nanoTime() - startNanos > SPLIT_TIMEOUT.toNanos()) {
+                throw new UnusableBackupException("A split of entity type " + type + " is still in phase "
+                        + layout.phase() + " after " + SPLIT_TIMEOUT.toSeconds() + " s. See \"split " + type + "\".");
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            layout = layout();
+        }
+        return layout;
+    }
+
+    private Layout layout() throws UnusableBackupException {
+        try {
+            return cluster.layoutOf(type).toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw new UnusableBackupException(
+                    "The first group of entity type " + type + " did not report which groups the type has: "
+                            + e.getCause() + ". If a majority of its nodes is lost, see \"recover\".",
+                    e);
+        }
+    }
+}

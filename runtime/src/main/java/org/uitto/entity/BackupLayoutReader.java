@@ -1,0 +1,61 @@
+package org.uitto.entity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+import org.uitto.backup.EntityLayoutReader;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicationException;
+
+/** Reads the layout of an entity type for a backup. */
+@InternalApi
+public final class BackupLayoutReader implements EntityLayoutReader {
+    /** Called by the service loader. */
+    public BackupLayoutReader() {}
+
+    @Override
+    public CompletionStage<Layout> read(ActorSystem<?> system, String type) {
+        EntityTypeKey<?> key = new EntityTypeKey<>(type);
+        LayoutReader reader = new LayoutReader(new EntityNode(system), key);
+        return reader.read(Consistency.linearizable(), false)
+                .thenApply(layout -> describe(key, layout))
+                .exceptionallyCompose(failure -> {
+                    if (EntityTypeRouter.causeOf(failure) instanceof ReplicationException.Rejected) {
+                        return completedFuture(Layout.UNSPLIT); // An ordinary actor with such a name.
+                    }
+                    // No split can advance without a leader, and the groups of an unsplit type are independent.
+                    return reader.read(Consistency.local(), false)
+                            .thenCompose(known ->
+                                    known.splits().isEmpty() ? completedFuture(Layout.UNSPLIT) : failedFuture(failure));
+                });
+    }
+
+    private static Layout describe(EntityTypeKey<?> key, GroupLayout layout) {
+        Set<String> splitOff = groupsOf(key, layout, Split::isEffective);
+        return new Layout(
+                splitOff.isEmpty()
+                        ? List.of()
+                        : layout.groups(key).stream()
+                                .map(EntityGroup::name)
+                                .sorted()
+                                .toList(),
+                groupsOf(key, layout, split -> !split.isEffective()),
+                splitOff,
+                layout.pending().map(split -> split.phase().name()).orElse(""),
+                layout.pending().filter(Split::isBeforeCut).isPresent());
+    }
+
+    private static Set<String> groupsOf(EntityTypeKey<?> key, GroupLayout layout, Predicate<Split> filter) {
+        return layout.splits().stream()
+                .filter(filter)
+                .map(split -> GroupLayout.nameOf(key, split.number()))
+                .collect(Collectors.toSet());
+    }
+}

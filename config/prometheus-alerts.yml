@@ -104,6 +104,21 @@ groups:
         annotations:
           summary: The p99 fsync latency on node {{ $labels.node }} is above 100 ms.
 
+      - alert: UittoMemoryLimit
+        expr: uitto_node_memory_full > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Node {{ $labels.node }} has reached its memory limit. Its groups reject writes that would grow their state.
+
+      # The minimum, because the estimate includes garbage until a collection has found it.
+      - alert: UittoMemoryFillsUp
+        expr: min_over_time(uitto_node_memory_live_bytes[15m]) > 0.85 * uitto_node_memory_limit_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The live heap of node {{ $labels.node }} is above 85 % of its memory limit.
+
       - alert: UittoJournalFull
         expr: uitto_journal_free_bytes < 1e9
         for: 1m

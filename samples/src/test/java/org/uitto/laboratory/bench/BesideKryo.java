@@ -120,7 +120,7 @@ final class BesideKryo implements AutoCloseable {
                     shared + NODE_SETTINGS.formatted(node, folder.resolve(node), ports.get(nodes.size())));
             List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-            command.addAll(EntitiesBench.JAVA_OPTIONS);
+            command.addAll(EntitiesBench.javaOptions(1_000_000));
             command.addAll(List.of("-cp", LocalCluster.OWN_CLASS_PATH, Node.class.getName(), settings.toString()));
             nodes.add(new ProcessBuilder(command)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -64,7 +64,7 @@ final class BesideSharding implements AutoCloseable {
         for (int number = 0; number < NODES; number++) {
             List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-            command.addAll(EntitiesBench.JAVA_OPTIONS);
+            command.addAll(EntitiesBench.javaOptions(1_000_000));
             command.addAll(List.of(
                     "-cp",
                     LocalCluster.OWN_CLASS_PATH,

@@ -83,6 +83,26 @@ tests:
             exp_annotations: { summary: 'The journal disk of node b is predicted to be full within 4 hours.' }
       - { eval_time: 5h30m, alertname: UittoJournalFull, exp_alerts: [] }
 
+  - name: The heap has a brief peak, then stays nearly full, and then reaches the limit
+    interval: 1m
+    input_series:
+      - { series: 'uitto_node_memory_live_bytes{cluster="one",node="a"}', values: '50x20 95x5 50x10 90x60' }
+      - { series: 'uitto_node_memory_limit_bytes{cluster="one",node="a"}', values: '100x100' }
+      - { series: 'uitto_node_memory_full{cluster="one",node="a"}', values: '0x80 1x20' }
+    alert_rule_test:
+      - { eval_time: 27m, alertname: UittoMemoryFillsUp, exp_alerts: [] }
+      - eval_time: 70m
+        alertname: UittoMemoryFillsUp
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one, node: a }
+            exp_annotations: { summary: 'The live heap of node a is above 85 % of its memory limit.' }
+      - { eval_time: 70m, alertname: UittoMemoryLimit, exp_alerts: [] }
+      - eval_time: 90m
+        alertname: UittoMemoryLimit
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: one, node: a }
+            exp_annotations: { summary: 'Node a has reached its memory limit. Its groups reject writes that would grow their state.' }
+
   - name: One command is refused, and then all the time
     interval: 15s
     input_series:

@@ -278,6 +278,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         }));
     }
 
+    /** Returns the state machine, for a simulation that checks it between two messages. */
+    public CommittedState<Event, State> committedState() {
+        return applied;
+    }
+
     @Override
     public Receive<ReplicaInput> createReceive() {
         return newReceiveBuilder()

@@ -10,6 +10,15 @@ import org.uitto.replicated.FailedEntities.Failure;
 
 class StatusTextTest {
     @Test
+    void keepsAReachedMemoryLimitApartFromTheError() {
+        for (Optional<String> error : List.of(Optional.<String>empty(), Optional.of("It has halted."))) {
+            StatusText text = new StatusText(error, FailedEntities.NONE, Optional.of("node a has reached it"));
+
+            assertEquals(text, StatusText.decode(text.encode()));
+        }
+    }
+
+    @Test
     void separatesTheErrorFromTheFailedEntities() {
         FailedEntities failed = new FailedEntities(
                 70,

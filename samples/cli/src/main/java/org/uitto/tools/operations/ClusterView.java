@@ -268,6 +268,11 @@ record ClusterView(
                 .forEach(group -> problems.add("Group " + group + " has no leader among the responding nodes."));
         replicas().forEach(replica -> problemOf(replica).ifPresent(problems::add));
         replicas().forEach(replica -> problems.addAll(failedEntities(replica)));
+        replicas().stream()
+                .flatMap(replica -> replica.status().memoryLimit().stream())
+                .distinct()
+                .forEach(limit -> problems.add("Writes that would grow a state are rejected, because " + limit
+                        + ". See UittoMemoryLimit in docs/operate/runbook.md."));
         for (GroupId group : groups()) {
             Configuration members = members(group).orElse(Configuration.UNKNOWN);
             unresponsiveMembers(group).stream()

@@ -59,6 +59,7 @@ final class StatusJson {
                         status.failedEntities().named().stream()
                                 .map(StatusJson::failure)
                                 .toList())
+                .put("memory_limit", status.memoryLimit())
                 .put("certificate_ends", certificateExpiry)
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())

@@ -1,8 +1,6 @@
 package org.uitto.laboratory.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,10 +12,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -39,24 +35,14 @@ import org.uitto.tools.commandline.ActorSystems;
  * memory use, restart time and failover time.
  */
 final class EntitiesBench implements AutoCloseable {
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration REPLY_TIMEOUT = EntityWorkload.REPLY_TIMEOUT;
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int IN_FLIGHT = 256;
-    private static final int FILL_IN_FLIGHT = 2048;
     private static final int FEW_IN_FLIGHT = 16;
     private static final int WARM = 1_000;
     private static final int ROUNDS = 5;
     private static final int KILLS = 3;
-    private static final int PAYLOAD_BYTES = 100;
-    private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
-
-    /**
-     * The JVM options of each node. Of {@code config/small-machine.options} only huge pages are used; the rest targets
-     * fast startup and short pauses.
-     */
-    static final List<String> JAVA_OPTIONS =
-            List.of("-Xmx2g", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", GcPauses.OPTION);
 
     /** Balances the leaders quickly, before the measurement starts. */
     private static final String SETTINGS = """
@@ -65,27 +51,49 @@ final class EntitiesBench implements AutoCloseable {
             """;
 
     private final int count;
-    private final byte[] payload = new byte[PAYLOAD_BYTES];
+    private final byte[] payload = new byte[EntityWorkload.PAYLOAD_BYTES];
     private final LocalCluster cluster;
     private final ActorSystem<Void> client;
     private final NodeStatuses statuses;
+    private final EntityWorkload entities;
+    private final Consumer<String> progress;
 
     /** The groups that must be ready before the measurement starts. */
     private final List<String> groups = new ArrayList<>(List.of(AppendLog.NAME, TextEntity.KEY.group()));
+
+    /** Starts only the client, for a run that reports no progress. */
+    EntitiesBench(int count, int groupCount) {
+        this(count, groupCount, line -> {});
+    }
 
     /**
      * Starts only the client.
      *
      * @param groupCount the number of groups over which the entities are spread
+     * @param progress receives a line before each phase, because the phases take minutes
      */
-    EntitiesBench(int count, int groupCount) {
+    EntitiesBench(int count, int groupCount, Consumer<String> progress) {
+        this.progress = progress;
         this.count = count;
         this.cluster = LocalCluster.create(
                 List.of(SampleActor.LEDGER, SampleActor.LEAVES),
-                new LocalCluster.Options(SETTINGS.formatted(groupCount), JAVA_OPTIONS));
+                new LocalCluster.Options(SETTINGS.formatted(groupCount), javaOptions(count)));
         this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.statuses = new NodeStatuses(client, cluster);
+        this.entities = new EntityWorkload(client, cluster);
         ThreadLocalRandom.current().nextBytes(payload);
+    }
+
+    /**
+     * Returns the JVM options of a node with {@code count} entities. Of {@code config/small-machine.options} only huge pages are
+     * used; the rest targets fast startup and short pauses.
+     */
+    static List<String> javaOptions(int count) {
+        return List.of(
+                EntityWorkload.heapOption(count),
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:+UseTransparentHugePages",
+                GcPauses.OPTION);
     }
 
     /** Runs the benchmark and returns its figures by name. */
@@ -99,20 +107,24 @@ final class EntitiesBench implements AutoCloseable {
         for (String node : cluster.nodes()) {
             awaitReady(node);
         }
-        AtomicInteger next = new AtomicInteger();
+        for (String group : groups.subList(1, groups.size())) {
+            entities.allowLargeSnapshots(group);
+        }
         Supplier<CompletionStage<Long>> anyEntity =
-                () -> write(ThreadLocalRandom.current().nextInt(count));
+                () -> entities.write(ThreadLocalRandom.current().nextInt(count));
         Supplier<CompletionStage<Long>> activeEntity =
-                () -> write(ThreadLocalRandom.current().nextInt(Math.min(count, WARM)));
-        Latencies<Long> filling = new Latencies<>();
-        ClosedLoopLoadGenerator<TextEntity.Write, Long> fill =
-                new ClosedLoopLoadGenerator<>(client, () -> write(next.getAndIncrement() % count), filling);
-        fill.start(Math.min(FILL_IN_FLIGHT, count), count);
-        fill.drained().get(10, TimeUnit.MINUTES);
-        requireNoFailure(filling);
-
+                () -> entities.write(ThreadLocalRandom.current().nextInt(Math.min(count, WARM)));
+        progress.accept("Creating " + count + " entities");
+        entities.fillTo(count);
+        progress.accept("Warming up and measuring for about "
+                + warmup.plus(measuring)
+                        .plus(measuring.dividedBy(3))
+                        .multipliedBy(2)
+                        .toSeconds() + " s");
         interleave(this::append, anyEntity, IN_FLIGHT, warmup);
         LatencyPair busy = interleave(this::append, anyEntity, IN_FLIGHT, measuring);
+        progress.accept("Writes/s: " + perSecond(busy.other(), measuring) + " to entities, "
+                + perSecond(busy.one(), measuring) + " to one actor");
         LatencyPair calm = interleave(activeEntity, anyEntity, FEW_IN_FLIGHT, measuring.dividedBy(3));
 
         Map<String, Object> figures = new LinkedHashMap<>();
@@ -130,15 +142,10 @@ final class EntitiesBench implements AutoCloseable {
         figures.put("heap_mib", heapMebibytes());
         figures.put("warm_p99_us", calm.one().getValueAtPercentile(99) / 1000);
         figures.put("at_rest_p99_us", calm.other().getValueAtPercentile(99) / 1000);
+        progress.accept("Killing and restarting a node " + (KILLS + 1) + " times");
         figures.put("restart_s", restartSeconds(cluster.nodes().get(0)));
         figures.put("failover_ms", failoverMillis(anyEntity));
         return figures;
-    }
-
-    private CompletionStage<Long> write(int entity) {
-        return ClusterSharding.get(client)
-                .entityRefFor(TextEntity.KEY, "leaf-" + entity)
-                .ask(replyTo -> new TextEntity.Write(payload, replyTo), REPLY_TIMEOUT);
     }
 
     private CompletionStage<AppendLog.Total> append() {
@@ -202,16 +209,7 @@ final class EntitiesBench implements AutoCloseable {
     private int heapMebibytes() throws IOException, InterruptedException {
         int max = 0;
         for (String node : cluster.nodes()) {
-            Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-            new ProcessBuilder(jcmd.toString(), Long.toString(cluster.pid(node)), "GC.run")
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start()
-                    .waitFor();
-            for (String line : Files.readAllLines(cluster.outputOf(node))) {
-                Matcher after = AFTER_GC.matcher(line);
-                max = after.find() ? Math.max(max, Integer.parseInt(after.group(1))) : max;
-            }
+            max = Math.max(max, entities.heapMebibytes(node));
         }
         return max;
     }

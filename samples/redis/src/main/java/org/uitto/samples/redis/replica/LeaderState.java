@@ -25,6 +25,9 @@ final class LeaderState implements Environment {
     /** Mixed into the key versions that WATCH compares, which repeat after a restore or a recovery. 0 before the first of these. */
     long versionSalt;
 
+    /** Whether a node of the group is at its memory limit. */
+    BooleanSupplier isMemoryFull = () -> false;
+
     /** The recently unblocked requests, oldest first. */
     private final Set<Long> unblocked = new LinkedHashSet<>();
 
@@ -94,7 +97,7 @@ final class LeaderState implements Environment {
 
     @Override
     public boolean isFull(Keyspace state) {
-        return setup.isFull().test(state);
+        return setup.isFull().test(state) || isMemoryFull.getAsBoolean();
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
@@ -13,6 +14,7 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.LineageAware;
+import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -28,7 +30,7 @@ import org.uitto.samples.redis.types.Keyspace;
  * clients. The leader queues the blocked clients of its own node, as with {@code BLPOP}; serving one is an ordinary event.
  */
 public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, CommandsExecuted, Keyspace>
-        implements LineageAware, ProtocolVersionAware {
+        implements LineageAware, MemoryLimitAware, ProtocolVersionAware {
     /** The name of the actor on every node; with several groups, the name of the first. */
     public static final String NAME = "redis";
 
@@ -95,6 +97,11 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
     @Override
     public void useProtocolVersion(IntSupplier agreed) {
         protocolVersion = agreed;
+    }
+
+    @Override
+    public void useMemoryLimit(BooleanSupplier isReached) {
+        leader.isMemoryFull = isReached;
     }
 
     /** Returns whether this node knows that the group has agreed on protocol version 3. Thread-safe. */

@@ -105,6 +105,16 @@ class ReplicatedRedisTest {
     }
 
     @Test
+    void refusesWritesButNotDeletionsAtTheMemoryLimitOfANode() {
+        execute("SET a 1; SET b 2");
+
+        behavior.useMemoryLimit(() -> true);
+
+        assertTrue(execute("SET c 3").contains("OOM command not allowed"));
+        assertEquals("*3 :1 :1 :1", execute("EXISTS a; DEL a; EXPIRE b 10"));
+    }
+
+    @Test
     void aNewLeaderAbortsATransactionWhoseMissingKeyMayHaveExisted() {
         Request transaction = transactionWatching(latest);
         execute("SET key 1; DEL key");

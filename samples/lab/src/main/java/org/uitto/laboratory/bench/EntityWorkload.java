@@ -1,0 +1,128 @@
+package org.uitto.laboratory.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.Raft;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.workload.TextEntity;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.MembershipOutcome;
+
+/** The entities of 100 bytes that the entity benchmarks create and write to. */
+final class EntityWorkload {
+    static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
+    static final int PAYLOAD_BYTES = 100;
+
+    private static final int FILL_IN_FLIGHT = 2048;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+    private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
+    private static final long MIN_HEAP_MIB = 2048;
+    private static final long BASE_HEAP_MIB = 512;
+    private static final long HEAP_BYTES_PER_ENTITY = 400;
+
+    private final ActorSystem<?> client;
+    private final LocalCluster cluster;
+    private final byte[] payload = new byte[PAYLOAD_BYTES];
+    private final AtomicInteger created = new AtomicInteger();
+
+    EntityWorkload(ActorSystem<?> client, LocalCluster cluster) {
+        this.client = client;
+        this.cluster = cluster;
+        ThreadLocalRandom.current().nextBytes(payload);
+    }
+
+    /** Returns the JVM option that gives a node enough heap for {@code count} entities; see docs/operate/sizing.md. */
+    static String heapOption(int count) {
+        return "-Xmx" + Math.max(MIN_HEAP_MIB, BASE_HEAP_MIB + ((count * HEAP_BYTES_PER_ENTITY) >> 20)) + "m";
+    }
+
+    /**
+     * Upgrades {@code group} to protocol version 2. At version 1, a state above 256 MiB cannot be snapshotted, and the log would
+     * fill the heap. Retries, because the leader must first learn the versions of all members.
+     */
+    void allowLargeSnapshots(String group) throws InterruptedException, ExecutionException, TimeoutException {
+        long deadlineNanos = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+        while (true) {
+            MembershipOutcome outcome = Raft.get(client)
+                    .operations()
+                    .changeMembers(group, MembershipChange.NONE.agreeingOn(ProtocolVersion.SECOND), REPLY_TIMEOUT)
+                    .toCompletableFuture()
+                    .get();
+            if (outcome.result() == MembershipOutcome.Result.DONE) {
+                return;
+            } else if (System.nanoTime() - deadlineNanos > 0) {
+                throw new TimeoutException("The nodes of " + group + " did not agree on version 2: " + outcome);
+            }
+            TimeUnit.NANOSECONDS.sleep(RETRY_INTERVAL.toNanos());
+        }
+    }
+
+    CompletionStage<Long> write(int entity) {
+        return ClusterSharding.get(client)
+                .entityRefFor(TextEntity.KEY, "leaf-" + entity)
+                .ask(replyTo -> new TextEntity.Write(payload, replyTo), REPLY_TIMEOUT);
+    }
+
+    /**
+     * Creates entities until there are {@code count}.
+     *
+     * @throws IllegalStateException at the first failed write
+     */
+    void fillTo(int count) throws InterruptedException, ExecutionException {
+        int missing = count - created.get();
+        if (missing == 0) {
+            return;
+        }
+        AtomicReference<Throwable> firstFailure = new AtomicReference<>();
+        ClosedLoopLoadGenerator<TextEntity.Write, Long> fill = new ClosedLoopLoadGenerator<>(
+                client,
+                () -> write(created.getAndIncrement()).whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        firstFailure.compareAndSet(null, failure);
+                    }
+                }),
+                new Latencies<>());
+        fill.start(Math.min(FILL_IN_FLIGHT, missing), missing);
+        while (!fill.drained().isDone() && firstFailure.get() == null) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        fill.stop().get();
+        if (firstFailure.get() != null) {
+            throw new IllegalStateException(
+                    "Cannot create " + count + " entities: " + firstFailure.get() + System.lineSeparator()
+                            + cluster.lastOutput(),
+                    firstFailure.get());
+        }
+    }
+
+    /** Returns the heap use of {@code node}, which must run with {@link GcPauses#OPTION}, after a full GC. */
+    int heapMebibytes(String node) throws IOException, InterruptedException {
+        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        new ProcessBuilder(jcmd.toString(), Long.toString(cluster.pid(node)), "GC.run")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor();
+        int last = 0;
+        for (String line : Files.readAllLines(cluster.outputOf(node))) {
+            Matcher after = AFTER_GC.matcher(line);
+            last = after.find() ? Integer.parseInt(after.group(1)) : last;
+        }
+        return last;
+    }
+}

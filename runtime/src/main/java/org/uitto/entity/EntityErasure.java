@@ -1,21 +1,23 @@
 package org.uitto.entity;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
+import org.uitto.replicated.ErasureStatus.Outstanding;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -50,22 +52,42 @@ public final class EntityErasure {
      */
     public CompletionStage<Done> erase(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
-        long startNanos = System.nanoTime();
         return within(
                 timeout,
                 "erasing entity " + entityId,
-                groups(typeKey, Optional.of(entityId), timeout)
-                        .thenCompose(groups ->
-                                eraseIn(groups.get(0), entityId, EntityTypeRouter.remaining(timeout, startNanos))));
+                ClusterSharding.get(system)
+                        .groupsOf(typeKey)
+                        .ask(
+                                timeout,
+                                (layout, remaining) -> eraseInAll(
+                                        groupsIn(layout, typeKey, Optional.of(entityId)), entityId, remaining)));
     }
 
-    private CompletionStage<Done> eraseIn(String group, String entityId, Duration timeout) {
+    /**
+     * Erases an entity in its owner, the last of {@code groups}, and then in its former owners. In this order, a stale layout has no effect, and
+     * {@link #merged} can detect an interrupted erasure.
+     */
+    private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Duration timeout) {
+        long startNanos = System.nanoTime();
+        int owner = groups.size() - 1;
+        CompletionStage<Done> erased =
+                eraseIn(groups.get(owner), entityId, replyTo -> new EntityCommand.Erase<>(entityId, replyTo), timeout);
+        for (int i = owner - 1; i >= 0; i--) {
+            String former = groups.get(i);
+            erased = erased.thenCompose(done -> eraseIn(
+                    former,
+                    entityId,
+                    replyTo -> new SplitCommand.EraseMoved<>(entityId, replyTo),
+                    EntityTypeRouter.remaining(timeout, startNanos)));
+        }
+        return erased;
+    }
+
+    private CompletionStage<Done> eraseIn(
+            String group, String entityId, Function<ActorRef<Boolean>, Object> command, Duration timeout) {
         Raft raft = Raft.get(system);
-        CompletionStage<Boolean> accepted = AskPattern.ask(
-                raft.ref(Object.class, group),
-                replyTo -> new EntityCommand.Erase<>(entityId, replyTo),
-                timeout,
-                system.scheduler());
+        CompletionStage<Boolean> accepted =
+                AskPattern.ask(raft.ref(Object.class, group), command::apply, timeout, system.scheduler());
         return CompletionStageConverter.of(system, accepted).thenCompose(isAccepted -> {
             if (!isAccepted) {
                 throw new IllegalStateException("Entity \"" + entityId + "\" was not erased, because group " + group
@@ -75,16 +97,16 @@ public final class EntityErasure {
             // Waits until the local replica, from which this system's streams read, has applied the erasure.
             return CompletionStageConverter.of(
                             system,
-                            raft.<EntityCommand<?>, Integer>read(
-                                    group, Consistency.linearizable(), EntityCommand.Count::new, MEMBER_TIMEOUT))
-                    .handle((count, failure) -> Done.getInstance());
+                            raft.<EntityCommand<?>, GroupLayout>read(
+                                    group, Consistency.linearizable(), SplitCommand.GetLayout::new, MEMBER_TIMEOUT))
+                    .handle((layout, failure) -> Done.getInstance());
         });
     }
 
     /**
      * Reports whether an entity was erased, and which members have yet to remove it from their disks.
      *
-     * @return fails with a {@link TimeoutException} if the entity's group has no leader
+     * @return fails with a {@link TimeoutException} if the type's first group, or a group that has owned the entity, has no leader
      * @throws IllegalArgumentException if the id is empty or too long
      */
     public CompletionStage<ErasureStatus> status(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
@@ -108,18 +130,39 @@ public final class EntityErasure {
         return within(
                 timeout,
                 "querying the erasures of " + typeKey.name(),
-                groups(typeKey, entityId, timeout)
-                        .thenCompose(
-                                groups -> merged(groups.stream().map(ofGroup).toList())));
+                EntitySplitting.of(system).confirmedLayout(typeKey, timeout).thenCompose(layout -> {
+                    List<String> groups = groupsIn(layout, typeKey, entityId);
+                    List<CompletableFuture<ErasureStatus>> replies =
+                            groups.stream().map(ofGroup).toList();
+                    return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                            .thenApply(done -> merged(
+                                    groups,
+                                    replies.stream()
+                                            .map(CompletableFuture::join)
+                                            .toList(),
+                                    entityId.isPresent()));
+                }));
     }
 
-    private static CompletionStage<ErasureStatus> merged(List<CompletableFuture<ErasureStatus>> ofGroups) {
-        return CompletableFuture.allOf(ofGroups.toArray(CompletableFuture[]::new))
-                .thenApply(done -> new ErasureStatus(
-                        ofGroups.stream().anyMatch(each -> each.join().isErased()),
-                        ofGroups.stream()
-                                .flatMap(each -> each.join().outstanding().stream())
-                                .toList()));
+    /** @param areOwners whether the groups have owned one entity in turn, so that an erasure in one must also be in those before it */
+    private static ErasureStatus merged(List<String> groups, List<ErasureStatus> statuses, boolean areOwners) {
+        boolean isErased = false;
+        List<Outstanding> outstanding = new ArrayList<>();
+        for (int i = groups.size() - 1; i >= 0; i--) {
+            ErasureStatus status = statuses.get(i);
+            if (areOwners && isErased && !status.isErased()) {
+                outstanding.add(
+                        0,
+                        new Outstanding(
+                                groups.get(i),
+                                "all",
+                                "the erasure has not reached " + groups.get(i)
+                                        + ", which owned the entity before a split; erase it again"));
+            }
+            outstanding.addAll(0, status.outstanding());
+            isErased |= status.isErased();
+        }
+        return new ErasureStatus(isErased, outstanding);
     }
 
     /**
@@ -179,17 +222,12 @@ public final class EntityErasure {
         }
     }
 
-    /** Returns the name of the entity's group, or of all groups of the type. */
-    private CompletionStage<List<String>> groups(
-            EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout) {
+    /** Returns the names of the groups that own or have owned the entity, oldest first, or of all groups of the type. */
+    private static List<String> groupsIn(GroupLayout layout, EntityTypeKey<?> typeKey, Optional<String> entityId) {
         Optional<Integer> slice = entityId.map(typeKey::sliceOf);
-        return ClusterSharding.get(system)
-                .groups(typeKey, timeout)
-                .thenApply(all -> all.stream()
-                        .filter(group -> slice.map(at -> at >= group.minSlice() && at <= group.maxSlice())
-                                .orElse(true))
-                        .map(EntityGroup::name)
-                        .toList());
+        return layout.everOwned(slice.orElse(0), slice.orElse(EntityTypeKey.SLICES - 1)).stream()
+                .map(number -> GroupLayout.nameOf(typeKey, number))
+                .toList();
     }
 
     /** Returns {@code stage} with a timeout, and with its failure unwrapped like that of an ask. */
@@ -206,7 +244,7 @@ public final class EntityErasure {
             if (failure == null) {
                 result.complete(value);
             } else {
-                result.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
+                result.completeExceptionally(EntityTypeRouter.causeOf(failure));
             }
         });
         return result;

@@ -119,8 +119,11 @@ public sealed interface EntityEvent extends KryoSerializable {
     /** An entity was deleted by an explicit request, not by its own behavior. */
     record Deleted(String entityId) implements EntityEvent {}
 
-    /** The earlier events of an entity were erased. It follows a {@link Deleted}, which is what streams of entity events deliver. */
+    /** The earlier events of an entity were erased. In the entity's current group, it follows a {@link Deleted}, which is what streams deliver. */
     record Erased(String entityId) implements EntityEvent {}
+
+    /** Like {@link Erased}, in a group that keeps a copy of the moved entity until {@link SlicesReleased}. */
+    record HandoverErased(String entityId) implements EntityEvent {}
 
     /** Records a new split, or its next phase, in the type's first group. It belongs to no entity. */
     record SplitUpdated(Split split) implements EntityEvent {

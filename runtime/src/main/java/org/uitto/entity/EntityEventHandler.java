@@ -58,6 +58,8 @@ final class EntityEventHandler<Command> implements EventHandler<Entities, Entity
             return entities.withRange(new SliceRange(0, divided.groups()));
         } else if (SplitHandler.isSplitEvent(event)) {
             return SplitHandler.apply(key, entities, event);
+        } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased) {
+            return entities; // The entity was deleted before, or has moved.
         }
         String id = event.entityId();
         int slice = key.sliceOf(id);

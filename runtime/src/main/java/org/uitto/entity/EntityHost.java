@@ -103,8 +103,13 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     @Override
-    public boolean isErasure(Object event) {
-        return event instanceof EntityEvent.Erased;
+    public Impact impactOf(Object event) {
+        if (event instanceof EntityEvent.Erased) {
+            return Impact.ERASES;
+        } else if (event instanceof EntityEvent.HandoverErased) {
+            return Impact.ERASES_EXCEPT_COPY;
+        }
+        return event instanceof EntityEvent.SlicesReleased ? Impact.DROPS_COPIES : Impact.NONE;
     }
 
     @Override

@@ -57,6 +57,8 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityCommand.Erase.class, 490);
         registrations.register(EntityEvent.Erased.class, 491);
         registrations.register(EntityEvent.SlicesReleased.class, 494);
+        registrations.register(SplitCommand.EraseMoved.class, 495);
+        registrations.register(EntityEvent.HandoverErased.class, 496);
         registrations.register(
                 entityRefClass(),
                 499,

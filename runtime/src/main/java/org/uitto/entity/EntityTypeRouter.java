@@ -137,6 +137,13 @@ final class EntityTypeRouter {
                 .thenApply(confirmed -> onConfirmed(before, confirmed)));
     }
 
+    /** Like {@link #refresh}, but with a timeout and with failures like those of {@link #ask}. */
+    CompletionStage<GroupLayout> confirm(Duration timeout) {
+        Request<GroupLayout> request = new Request<>(timeout, (confirmed, remaining) -> completedFuture(confirmed));
+        request.attemptWith(refresh());
+        return request.result;
+    }
+
     /** A confirmed layout can be earlier than one that was known before the query only after a restore. */
     private synchronized GroupLayout onConfirmed(GroupLayout before, GroupLayout confirmed) {
         if (before.equals(layout) && !confirmed.equals(before) && confirmed.initialGroups() > 0) {
@@ -190,14 +197,12 @@ final class EntityTypeRouter {
                 && SlicesMovedException.isMessage(rejected.getMessage());
     }
 
-    /** Returns the slice of the entity that a command is for; -1 if it is for a whole group. */
+    /** Returns the slice of the entity that a command is for; -1 if it is for a whole group, or an erasure, whose sender must know the owner. */
     private int sliceOf(Object command) {
         if (command instanceof ShardingEnvelope<?> envelope) {
             return key.sliceOf(envelope.entityId());
         } else if (command instanceof EntityCommand.Delete<?> delete) {
             return key.sliceOf(delete.entityId());
-        } else if (command instanceof EntityCommand.Erase<?> erase) {
-            return key.sliceOf(erase.entityId());
         } else if (command instanceof EntityCommand.Import<?> batch) {
             return key.sliceOf(batch.entityId());
         }
@@ -273,7 +278,7 @@ final class EntityTypeRouter {
     }
 
     /**
-     * Runs a request that has no effect once the layout is known, and again if it is refused because of a split.
+     * Runs a request once the layout is known, and again if it is refused because of a split. It must have had no effect then.
      *
      * @param request receives the layout and the remaining time
      * @return fails with the unwrapped cause, like an ask

@@ -17,6 +17,9 @@ sealed interface SplitCommand<Command> extends EntityCommand<Command> {
     /** Makes the parent drop its handover for the new group with this number. The reply is always true. */
     record ReleaseSlices<Command>(int group, ActorRef<Boolean> replyTo) implements SplitCommand<Command> {}
 
+    /** Erases the events that a group has of an entity that it no longer owns. The reply is always true. */
+    record EraseMoved<Command>(String entityId, ActorRef<Boolean> replyTo) implements SplitCommand<Command> {}
+
     /** Like {@link EntityCommand.Count}, for the slices before {@code endSlice}, which the group must own. */
     record CountSlices<Command>(int endSlice, ActorRef<Integer> replyTo) implements SplitCommand<Command> {}
 

@@ -53,6 +53,8 @@ final class SplitHandler {
             return handover != null && rangeOf(handover).number() == release.group()
                     ? effects.persist(new SlicesReleased(release.group())).thenReply(release.replyTo(), after -> true)
                     : effects.reply(release.replyTo(), true);
+        } else if (command instanceof SplitCommand.EraseMoved<?> erase) {
+            return onEraseMoved(entities, erase);
         } else if (command instanceof SplitCommand.CountSlices<?> count) {
             return effects.reply(count.replyTo(), entities.count(ownedUpTo(entities, count.endSlice())));
         }
@@ -91,6 +93,21 @@ final class SplitHandler {
                     .thenReply(move.replyTo(), after -> true);
         }
         return effects.reply(move.replyTo(), isParent && range.endSlice() <= split.firstSlice());
+    }
+
+    /** The handover stays unchanged, because replicas of the new group may still take their initial state from it. */
+    private Effect<EntityEvent, Entities> onEraseMoved(Entities entities, SplitCommand.EraseMoved<?> erase) {
+        String id = erase.entityId();
+        int slice = key.sliceOf(id);
+        if (rangeOf(entities).contains(slice)) {
+            throw new IllegalStateException("Entity \"" + id + "\" was not erased from group "
+                    + rangeOf(entities).groupOf(key) + ", which still owns it although the layout has moved it."
+                    + " Restore all groups of the entity type from one backup.");
+        }
+        Entities handover = entities.splitState().handover();
+        boolean isHeld = handover != null && handover.find(slice, id) != null;
+        return effects.persist(isHeld ? new EntityEvent.HandoverErased(id) : new EntityEvent.Erased(id))
+                .thenReply(erase.replyTo(), after -> true);
     }
 
     private void requireThirdVersion(Entities entities) {

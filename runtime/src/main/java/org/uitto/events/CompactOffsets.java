@@ -102,6 +102,17 @@ public final class CompactOffsets {
         return complete.length <= maxBytes ? complete : write(sources, WITHOUT_HISTORIES);
     }
 
+    /** Like {@link #toBytes}, but throws an {@link IllegalArgumentException} if the result is too long to store. */
+    public byte[] toStorableBytes(Map<Integer, List<EventOffset>> sources) {
+        byte[] bytes = toBytes(sources);
+        if (bytes.length > maxBytes) {
+            throw new IllegalArgumentException("Cannot store an offset with the positions of "
+                    + sources.values().stream().mapToInt(List::size).sum() + " groups: it is longer than the "
+                    + maxLength + " characters of " + SETTING + ". Widen the offset column and raise the setting.");
+        }
+        return bytes;
+    }
+
     private static byte[] write(Map<Integer, List<EventOffset>> sources, byte format) {
         Output output = new Output(64, -1);
         output.writeByte(format);

@@ -14,15 +14,16 @@ import org.uitto.log.Lineage;
  * A position in a group's event stream. It refers to a log index, which is the same on every node and never changes.
  * The text form is {@code "4711"}, or {@code "4711.2"} if only the first two events of that entry were read. The offset
  * of a stream over several groups contains a position for each, as in {@code "4711:300/4711/0"}, where the leading 4711
- * is the position of the last event read.
+ * is the position of the last event read. If a split has created that event's group, the leading number is raised above all indexes of the
+ * groups that owned the entity before, so the offsets of one entity's events always increase.
  *
  * <p>An offset from a stream also names the {@linkplain Lineage history} that wrote the entry, as in
  * {@code "4711:830271645"}, so that a stream can detect that a restore or a recovery has cut it. Store the whole text.
  * Offsets are equal and ordered regardless of their history.
  *
- * @param index the index of the log entry; 0 before the first
+ * @param index the index of the log entry, raised after a split; 0 before the first
  * @param part the number of events read from that entry; 0 for all
- * @param groups the position in each group of the stream, in group order; empty for a single group
+ * @param groups the position in each group that the stream reads or has read, by group number; empty for a single group
  * @param history the id of the history that wrote the entry; {@link Lineage#NO_ID} if it is not known, or if
  *     {@code groups} is not empty
  */
@@ -117,7 +118,7 @@ public record EventOffset(long index, int part, List<EventOffset> groups, int hi
         return part == 0 ? index + 1 : index;
     }
 
-    /** Compares by position. The order is meaningful only for offsets of the same group. */
+    /** Compares by position. The order is meaningful only for offsets of the same group, or of the same entity. */
     @Override
     public int compareTo(EventOffset other) {
         return ORDER.compare(this, other);

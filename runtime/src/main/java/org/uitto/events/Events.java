@@ -1,7 +1,5 @@
 package org.uitto.events;
 
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -47,84 +45,65 @@ public final class Events {
      * @param after the offset of the last processed event; {@link EventOffset#NONE} for all events
      */
     public <Event> Source<EventEnvelope<Event>, NotUsed> events(Class<Event> events, String name, EventOffset after) {
-        return typed(events, () -> stream(name, after, false).live());
+        return typed(events, () -> stream(name, after).live());
     }
 
     /** Streams the events of a replicated actor that are committed when the stream starts. */
     public <Event> Source<EventEnvelope<Event>, NotUsed> currentEvents(
             Class<Event> events, String name, EventOffset after) {
-        return typed(events, () -> stream(name, after, false).current());
+        return typed(events, () -> stream(name, after).current());
     }
 
-    private GroupEventStream stream(String name, EventOffset after, boolean isMerged) {
-        return new GroupEventStream(system, groups.apply(name), name, after, isMerged);
+    private GroupEventStream stream(String name, EventOffset after) {
+        return new GroupEventStream(system, groups.apply(name), name, after, false);
     }
 
     private static <Event> Source<EventEnvelope<Event>, NotUsed> typed(
             Class<Event> events, Creator<Source<EventEnvelope<Object>, NotUsed>> stream) {
-        return Source.lazySource(stream)
-                .mapMaterializedValue(started -> NotUsed.getInstance())
-                .mapError(
-                        CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause())
+        return typed(events, Source.lazySource(stream).mapMaterializedValue(started -> NotUsed.getInstance()));
+    }
+
+    static <Event> Source<EventEnvelope<Event>, NotUsed> typed(
+            Class<Event> events, Source<EventEnvelope<Object>, NotUsed> stream) {
+        return unwrapped(stream)
                 .map(envelope ->
                         new EventEnvelope<>(envelope.offset(), envelope.timestamp(), events.cast(envelope.event())));
+    }
+
+    static <T> Source<T, NotUsed> unwrapped(Source<T, NotUsed> source) {
+        return source.mapError(
+                CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause());
     }
 
     /**
      * Streams the events of the entities whose {@linkplain EntityTypeKey#sliceOf slice} is in a range. The events of
      * each entity are in order, even if the range spans several {@linkplain org.uitto.entity.ClusterSharding#groups
-     * groups}.
+     * groups}, and across splits.
      *
      * @param minSlice the first slice, at least 0
      * @param maxSlice the last slice, inclusive, at most 1,023
-     * @param after the offset of the last processed event; {@link EventOffset#NONE} for all events. An offset is valid
-     *     for any slice range that spans the same groups
+     * @param after the offset of the last processed event; {@link EventOffset#NONE} for all events. An offset stays valid
+     *     when groups are split, for the slice range that it was read from
      */
     public Source<EventEnvelope<EntityEvent>, NotUsed> eventsBySlices(
             EntityTypeKey<?> typeKey, int minSlice, int maxSlice, EventOffset after) {
-        return new EntityEventStream(system, typeKey, minSlice, maxSlice)
-                .after(
-                        after,
-                        isMerged -> (group, last) -> typed(
-                                EntityEvent.class,
-                                () -> stream(group, last, isMerged).live()));
+        return slices(typeKey, minSlice, maxSlice).after(after, true);
     }
 
     /** Like {@link #eventsBySlices}, but only for the events that are committed when the stream starts. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> currentEventsBySlices(
             EntityTypeKey<?> typeKey, int minSlice, int maxSlice, EventOffset after) {
-        return new EntityEventStream(system, typeKey, minSlice, maxSlice)
-                .after(
-                        after,
-                        isMerged -> (group, last) -> typed(
-                                EntityEvent.class,
-                                () -> stream(group, last, isMerged).current()));
+        return slices(typeKey, minSlice, maxSlice).after(after, false);
     }
 
-    /** Emits the number of groups that host a range of slices. */
-    @InternalApi
-    public Source<Integer, NotUsed> groupCount(EntityTypeKey<?> typeKey, int minSlice, int maxSlice) {
-        return new EntityEventStream(system, typeKey, minSlice, maxSlice)
-                .groups()
-                .map(List::size);
+    EntityEventStream slices(EntityTypeKey<?> typeKey, int minSlice, int maxSlice) {
+        return new EntityEventStream(new EntityGroupSources(system, typeKey, groups), typeKey, minSlice, maxSlice);
     }
 
     /** Emits the offset, for all slices, that follows the events that are committed now. */
     @InternalApi
     public Source<EventOffset, NotUsed> endOffset(EntityTypeKey<?> typeKey) {
-        return new EntityEventStream(system, typeKey, 0, EntityTypeKey.SLICES - 1)
-                .groups()
-                .mapAsync(1, names -> {
-                    List<CompletableFuture<EventOffset>> ends = names.stream()
-                            .map(name -> groups.apply(name)
-                                    .committedIndex()
-                                    .thenApply(index -> new EventOffset(index, 0))
-                                    .toCompletableFuture())
-                            .toList();
-                    return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new))
-                            .thenApply(all -> CompactOffsets.offsetOf(
-                                    ends.stream().map(CompletableFuture::join).toList()));
-                });
+        return slices(typeKey, 0, EntityTypeKey.SLICES - 1).endOffset();
     }
 
     /** Streams the events of one entity. This reads and filters all events of its group. */

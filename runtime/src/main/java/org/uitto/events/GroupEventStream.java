@@ -48,13 +48,17 @@ final class GroupEventStream {
 
     /** A stream that has nothing to read must still notice that its offset was cut. */
     private CompletionStage<Source<EventEnvelope<Object>, NotUsed>> checkedUpTo(long lastIndex) {
-        if (after.nextIndex() <= lastIndex || after.index() == 0) {
+        if (after.nextIndex() <= lastIndex || isBeforeEvents(after)) {
             return CompletableFuture.completedFuture(upTo(lastIndex));
         }
         return pages.from(Math.max(1, lastIndex)).thenApply(page -> {
             offsets.enter(pages.origin().lineage(), after.nextIndex());
             return after.index() > lastIndex ? Source.failed(offsetBeyondLog(lastIndex)) : upTo(lastIndex);
         });
+    }
+
+    private static boolean isBeforeEvents(EventOffset offset) {
+        return offset.index() == 0 || (offset.equals(GroupPositions.FIRST_ENTRY) && offset.history() == Lineage.NO_ID);
     }
 
     private Source<EventEnvelope<Object>, NotUsed> upTo(long lastIndex) {

@@ -15,6 +15,8 @@ import org.uitto.events.CompactOffsets;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
+import org.uitto.events.OffsetLengthCheck;
+import org.uitto.events.OffsetLengthCheck.Required;
 
 /**
  * Creates source providers that feed committed events to Pekko Projections. The offsets are strings; see
@@ -30,20 +32,15 @@ public final class EventProvider {
      */
     public static SourceProvider<String, EventEnvelope<EntityEvent>> eventsBySlices(
             ActorSystem<?> system, EntityTypeKey<?> typeKey, int minSlice, int maxSlice) {
-        Events events = Events.of(system);
-        CompactOffsets offsets = new CompactOffsets(system);
         String query = "slices " + minSlice + " to " + maxSlice + " of " + typeKey.name();
         return new Provider<>(
-                offsets,
-                after -> events.groupCount(typeKey, minSlice, maxSlice).flatMapConcat(count -> {
-                    if (after.equals(EventOffset.NONE)) {
-                        offsets.requireFit(query, 1, count);
-                    } else {
-                        // Refusing it would stop a projection that has worked so far.
-                        offsets.misfit(query, 1, count).ifPresent(system.log()::warn);
-                    }
-                    return events.eventsBySlices(typeKey, minSlice, maxSlice, after);
-                }));
+                new CompactOffsets(system),
+                // Refusing a stored offset would stop a projection that has worked with Uitto 0.2.
+                after -> new OffsetLengthCheck(
+                                system,
+                                query,
+                                after.equals(EventOffset.NONE) ? Required.ALL_GROUPS : Required.NO_GROUPS)
+                        .eventsBySlices(typeKey, minSlice, maxSlice, after));
     }
 
     /** Returns a provider for the events of the replicated actor {@code name}. */

@@ -35,7 +35,7 @@ public final class OffsetSerializer extends SerializerWithStringManifest {
 
     @Override
     public byte[] toBinary(Object offset) {
-        return offsets.toBytes(((ReplicatedOffset) offset).positions());
+        return offsets.toStorableBytes(((ReplicatedOffset) offset).positions());
     }
 
     @Override

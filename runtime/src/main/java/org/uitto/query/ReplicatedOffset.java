@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.query.Offset;
 import org.uitto.events.CompactOffsets;
 import org.uitto.events.EventOffset;
@@ -41,9 +43,18 @@ public final class ReplicatedOffset extends Offset {
      * @param source the name of a replicated actor, or {@link org.uitto.entity.EntityTypeKey#group} for an entity type
      */
     public ReplicatedOffset with(String source, EventOffset offset) {
-        SortedMap<Integer, List<EventOffset>> changed = new TreeMap<>(positions);
-        changed.put(keyOf(source), CompactOffsets.positionsOf(offset));
-        return new ReplicatedOffset(changed);
+        return setterOf(source).apply(this, offset);
+    }
+
+    /** Returns {@link #with} for one source, whose key it computes only once. */
+    @InternalApi
+    public static BiFunction<ReplicatedOffset, EventOffset, ReplicatedOffset> setterOf(String source) {
+        Integer key = keyOf(source);
+        return (whole, offset) -> {
+            SortedMap<Integer, List<EventOffset>> changed = new TreeMap<>(whole.positions);
+            changed.put(key, CompactOffsets.positionsOf(offset));
+            return new ReplicatedOffset(changed);
+        };
     }
 
     private static int keyOf(String source) {

@@ -15,12 +15,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -200,6 +204,68 @@ class ErasureTest {
         assertEquals(List.of("deleted", "new life"), lines("a", "ann"));
         assertEquals(5, write("bob", "last"));
         assertCompletes("ann");
+    }
+
+    @Test
+    @Tag("thorough")
+    void reachesEveryGroupThatHasOwnedTheEntity() throws Exception {
+        start("a");
+        upgrade();
+        write("ann", SECRET);
+        ActorSystem<Void> unaware = cluster.startClient("client");
+        joined(ClusterSharding.get(unaware).count(Notebook.KEY, PATIENCE));
+        int slice = Notebook.KEY.sliceOf("ann");
+        for (int firstSlice : List.of(slice - 1, slice)) {
+            joined(EntitySplitting.of(cluster.system("a")).split(Notebook.KEY, firstSlice, PATIENCE));
+            write("ann", SECRET);
+        }
+
+        this.<Boolean>ask(GroupLayout.nameOf(Notebook.KEY, 2), replyTo -> new EntityCommand.Erase<>("ann", replyTo));
+        List<String> interrupted = joined(erasure().status(Notebook.KEY, "ann", PATIENCE)).outstanding().stream()
+                .filter(group -> group.reason().contains("erase it again"))
+                .map(ErasureStatus.Outstanding::group)
+                .toList();
+        assertEquals(List.of(GROUP, GroupLayout.nameOf(Notebook.KEY, 1)), interrupted);
+        joined(EntityErasure.of(unaware).erase(Notebook.KEY, "ann", PATIENCE));
+
+        assertEquals(List.of("deleted"), lines("a", "ann"));
+        assertEquals(1, write("ann", "new life"));
+        assertCompletes("ann");
+        assertEquals(List.of(), filesWithSecret());
+        assertEquals(List.of("deleted", "new life"), lines("a", "ann"));
+        assertEquals(List.of("first"), lines("a", "bob"));
+    }
+
+    /** Sends the parent the commands of a split itself, so that the handover lasts. */
+    @Test
+    @Tag("thorough")
+    void isOutstandingUntilAHandoverIsReleasedAndPurged() throws Exception {
+        start("a");
+        upgrade();
+        write("ann", SECRET);
+        Split split = new Split(1, 0, Notebook.KEY.sliceOf("ann"), EntityTypeKey.SLICES, Split.Phase.CUTTING, Map.of());
+        this.<Boolean>ask(GROUP, replyTo -> new SplitCommand.MoveSlices<>(split, replyTo));
+
+        this.<Boolean>ask(GROUP, replyTo -> new SplitCommand.EraseMoved<>("ann", replyTo));
+        takeSnapshot("a");
+        start("a");
+        joined(erasure().status(Notebook.KEY, PATIENCE));
+        ErasureStatus held = joined(erasure().awaitCompletion(Notebook.KEY, "ann", Duration.ofSeconds(4)));
+        assertEquals(
+                List.of(new ErasureStatus.Outstanding(
+                        GROUP, "a", "it keeps a copy until the split of " + GROUP + " is done")),
+                held.outstanding());
+        assertFalse(joined(erasure().status(Notebook.KEY, PATIENCE)).isComplete());
+        assertFalse(filesWithSecret().isEmpty());
+
+        this.<Boolean>ask(GROUP, replyTo -> new SplitCommand.ReleaseSlices<>(1, replyTo));
+        assertCompletes("ann");
+        assertEquals(List.of(), filesWithSecret());
+    }
+
+    private <T> void ask(String group, Function<ActorRef<T>, Object> command) throws Exception {
+        ActorSystem<Void> system = cluster.system("a");
+        joined(AskPattern.ask(Raft.get(system).ref(Object.class, group), command, PATIENCE, system.scheduler()));
     }
 
     @Test

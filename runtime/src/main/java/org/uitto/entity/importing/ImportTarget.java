@@ -1,9 +1,7 @@
 package org.uitto.entity.importing;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -13,16 +11,16 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityCommand;
-import org.uitto.entity.EntityGroup;
-import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityIdSource;
+import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
 import org.uitto.entity.ImportAnswer;
 import org.uitto.replicated.ReplicationException.MemoryLimitReached;
 import org.uitto.replicated.ReplicationException.Rejected;
@@ -37,19 +35,12 @@ final class ImportTarget {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-    private static final int PAGE_IDS = 1_000;
-
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> key;
 
-    /** The groups of the type, by their first slice. */
-    private final TreeMap<Integer, ActorRef<Object>> groups = new TreeMap<>();
-
-    private ImportTarget(ActorSystem<?> system, EntityTypeKey<?> key, List<EntityGroup> groups) {
+    private ImportTarget(ActorSystem<?> system, EntityTypeKey<?> key) {
         this.system = system;
         this.key = key;
-        Raft raft = Raft.get(system);
-        groups.forEach(group -> this.groups.put(group.minSlice(), raft.ref(Object.class, group.name())));
     }
 
     /** Longer than the proxy's own timeout, so that its more specific error arrives first. */
@@ -61,8 +52,13 @@ final class ImportTarget {
     }
 
     static CompletionStage<ImportTarget> of(ActorSystem<?> system, EntityTypeKey<?> key) {
-        return withRetries(system, () -> ClusterSharding.get(system).groups(key, timeout(system)), System.nanoTime())
-                .thenApply(groups -> new ImportTarget(system, key, groups));
+        ImportTarget target = new ImportTarget(system, key);
+        return withRetries(system, target::layout, System.nanoTime()).thenApply(layout -> target);
+    }
+
+    /** Returns the cached layout. If it is stale, the former owner's proxy refreshes it and passes the command on. */
+    private CompletionStage<GroupLayout> layout() {
+        return EntitySplitting.of(system).knownLayout(key, timeout(system));
     }
 
     /**
@@ -74,11 +70,16 @@ final class ImportTarget {
      */
     CompletionStage<ImportAnswer> ask(
             String entityId, Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
-        ActorRef<Object> group = groups.floorEntry(key.sliceOf(entityId)).getValue();
         return withRetries(
                 system,
-                () -> CompletionStageConverter.of(
-                        system, AskPattern.ask(group, command::apply, timeout(system), system.scheduler())),
+                () -> layout().thenCompose(layout -> {
+                    String owner = GroupLayout.nameOf(key, layout.ownerOf(key.sliceOf(entityId)));
+                    ActorRef<Object> group = Raft.get(system).ref(Object.class, owner);
+                    return CompletionStageConverter.of(
+                            system,
+                            AskPattern.<Object, ImportAnswer>ask(
+                                    group, command::apply, timeout(system), system.scheduler()));
+                }),
                 System.nanoTime());
     }
 
@@ -90,23 +91,12 @@ final class ImportTarget {
 
     /** Returns the ids of the entities that exist. */
     Source<String, NotUsed> entityIds() {
-        return Source.lazyCompletionStage(() -> page(Optional.empty()))
-                .flatMapConcat(first -> Source.single(first).concat(Source.unfoldAsync(first, this::pageAfter)))
-                .mapConcat(EntityPage::entityIds)
-                .mapMaterializedValue(any -> NotUsed.getInstance());
-    }
-
-    private CompletionStage<Optional<Pair<EntityPage, EntityPage>>> pageAfter(EntityPage previous) {
-        return previous.next().isEmpty()
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : page(previous.next()).thenApply(page -> Optional.of(Pair.create(page, page)));
-    }
-
-    private CompletionStage<EntityPage> page(Optional<String> after) {
-        return withRetries(
-                system,
-                () -> ClusterSharding.get(system).entityIds(key, after, PAGE_IDS, timeout(system)),
-                System.nanoTime());
+        return EntityIdSource.of(
+                Optional.empty(),
+                (after, limit) -> withRetries(
+                        system,
+                        () -> ClusterSharding.get(system).entityIds(key, after, limit, timeout(system)),
+                        System.nanoTime()));
     }
 
     private static <T> CompletionStage<T> withRetries(

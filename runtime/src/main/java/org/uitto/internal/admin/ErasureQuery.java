@@ -13,6 +13,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ErasureStatus.Outstanding;
+import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 
@@ -71,9 +72,11 @@ public record ErasureQuery(
                 .toCompletableFuture();
     }
 
-    private static Optional<String> reasonIn(ErasureProgress progress, long erasureIndex) {
+    private Optional<String> reasonIn(ErasureProgress progress, long erasureIndex) {
         if (progress.purgedIndex() >= erasureIndex) {
             return Optional.empty();
+        } else if (erasureIndex == Erasures.HELD) {
+            return Optional.of("it keeps a copy until the split of " + group + " is done");
         }
         return Optional.of(
                 progress.appliedIndex() < erasureIndex ? "it has not applied the erasure yet" : progress.activity());

@@ -8,8 +8,8 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -27,9 +27,10 @@ import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeInfo;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.events.CompactOffsets;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
+import org.uitto.events.OffsetLengthCheck;
+import org.uitto.events.OffsetLengthCheck.Required;
 import org.uitto.query.ReplicatedOffset;
 
 /** The event queries behind the Java and the Scala read journal. Every source can be materialized repeatedly. */
@@ -39,13 +40,22 @@ public final class EventQueries {
     /**
      * An event of any source.
      *
-     * @param source the name under which a {@link ReplicatedOffset} holds {@code offset}
+     * @param setter puts {@code offset} into a {@link ReplicatedOffset}
      * @param sequenceNr 0 if none is stored
      */
     private record Stored(
-            String source, EventOffset offset, String persistenceId, long sequenceNr, Object event, long timestamp) {
+            BiFunction<ReplicatedOffset, EventOffset, ReplicatedOffset> setter,
+            EventOffset offset,
+            String persistenceId,
+            long sequenceNr,
+            Object event,
+            long timestamp) {
         Stored withSequenceNr(long number) {
-            return new Stored(source, offset, persistenceId, number, event, timestamp);
+            return new Stored(setter, offset, persistenceId, number, event, timestamp);
+        }
+
+        ReplicatedOffset addTo(ReplicatedOffset whole) {
+            return setter.apply(whole, offset);
         }
 
         EventEnvelope envelope(ReplicatedOffset whole) {
@@ -53,9 +63,14 @@ public final class EventQueries {
         }
     }
 
+    /** A variant of {@link Events#eventsBySlices}. */
+    private interface SliceReader {
+        Source<org.uitto.events.EventEnvelope<EntityEvent>, NotUsed> read(
+                EntityTypeKey<?> key, int minSlice, int maxSlice, EventOffset after);
+    }
+
     private final ActorSystem<?> system;
     private final Events events;
-    private final CompactOffsets offsets;
     private final EntityTypes types;
     private final Duration timeout;
 
@@ -63,7 +78,6 @@ public final class EventQueries {
     public EventQueries(ActorSystem<?> system, Config config) {
         this.system = system;
         this.events = Events.of(system);
-        this.offsets = new CompactOffsets(system);
         this.types = new EntityTypes(system, config.getStringList("entity-types"));
         this.timeout = system.settings().config().getDuration("uitto.proxy.give-up-after");
     }
@@ -92,25 +106,24 @@ public final class EventQueries {
             }
             Source<EntityTypeInfo, NotUsed> tagged = mode == QueryMode.CURRENT
                     ? Source.from(known)
-                    : withinOffsetLimit(
-                            failIfNone(types.live().filter(EntityTypeInfo::hasTags), timeout, noTypes), "tag " + tag);
+                    : failIfNone(types.live().filter(EntityTypeInfo::hasTags), timeout, noTypes);
             Predicate<Happened> hasTag = event -> event.tags().contains(tag);
+            SliceReader reader = storableReader("tag " + tag, start, mode);
             return withOffsets(
                     tagged.flatMapMerge(
-                            Integer.MAX_VALUE, type -> read(type.key(), 0, LAST_SLICE, start, mode, hasTag)),
+                            Integer.MAX_VALUE, type -> read(reader, type.key(), 0, LAST_SLICE, start, hasTag)),
                     start);
         });
     }
 
-    /** Passes each type on only if an offset can also hold the positions of its groups. */
-    private Source<EntityTypeInfo, NotUsed> withinOffsetLimit(Source<EntityTypeInfo, NotUsed> tagged, String query) {
-        AtomicInteger typeCount = new AtomicInteger();
-        AtomicInteger groupCount = new AtomicInteger();
-        return tagged.flatMapConcat(type -> events.groupCount(type.key(), 0, LAST_SLICE)
-                .map(count -> {
-                    offsets.requireFit(query, typeCount.incrementAndGet(), groupCount.addAndGet(count));
-                    return type;
-                }));
+    private SliceReader reader(QueryMode mode) {
+        return mode == QueryMode.LIVE ? events::eventsBySlices : events::currentEventsBySlices;
+    }
+
+    /** Returns a reader that checks the length of the offsets of a live query, which is expected to feed a projection. */
+    private SliceReader storableReader(String query, ReplicatedOffset start, QueryMode mode) {
+        Required required = start.equals(ReplicatedOffset.NONE) ? Required.ALL_GROUPS : Required.INITIAL_GROUPS;
+        return mode == QueryMode.LIVE ? new OffsetLengthCheck(system, query, required)::eventsBySlices : reader(mode);
     }
 
     /** Streams the events of the entities whose persistence ids have {@code entityType} and a slice in the inclusive range. */
@@ -126,17 +139,12 @@ public final class EventQueries {
             // Entities are placed by the slice of their default persistence id; other ids are in all groups.
             int first = hasDefaultIds(type) ? minSlice : 0;
             int last = hasDefaultIds(type) ? maxSlice : LAST_SLICE;
-            Source<Stored, NotUsed> stored = events.groupCount(type.key(), first, last)
-                    .flatMapConcat(count -> {
-                        if (mode == QueryMode.LIVE) {
-                            offsets.requireFit(
-                                    "slices " + minSlice + " to " + maxSlice + " of " + entityType, 1, count);
-                        }
-                        return read(type.key(), first, last, start, mode, event -> {
-                            int slice = slices().sliceForPersistenceId(event.persistenceId(type.key()));
-                            return slice >= minSlice && slice <= maxSlice;
-                        });
-                    });
+            SliceReader reader =
+                    storableReader("slices " + minSlice + " to " + maxSlice + " of " + entityType, start, mode);
+            Source<Stored, NotUsed> stored = read(reader, type.key(), first, last, start, event -> {
+                int slice = slices().sliceForPersistenceId(event.persistenceId(type.key()));
+                return slice >= minSlice && slice <= maxSlice;
+            });
             return withOffsets(stored, start).map(envelope -> typed(envelope, entityType));
         });
     }
@@ -175,7 +183,7 @@ public final class EventQueries {
                             to,
                             mode)
                     .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to)
-                    .map(event -> event.envelope(ReplicatedOffset.NONE.with(event.source(), event.offset())));
+                    .map(event -> event.envelope(event.addTo(ReplicatedOffset.NONE)));
         });
     }
 
@@ -207,21 +215,22 @@ public final class EventQueries {
         }
         if (localActor.isPresent() || candidates.isEmpty()) {
             String name = localActor.orElse(persistenceId);
+            var setter = ReplicatedOffset.setterOf(name);
             return (mode == QueryMode.LIVE
                             ? events.events(Object.class, name, EventOffset.NONE)
                             : events.currentEvents(Object.class, name, EventOffset.NONE))
-                    .map(next -> new Stored(name, next.offset(), persistenceId, 0, next.event(), next.timestamp()));
+                    .map(next -> new Stored(setter, next.offset(), persistenceId, 0, next.event(), next.timestamp()));
         }
         return Source.from(candidates).flatMapMerge(Integer.MAX_VALUE, type -> {
             EntityTypeKey<?> key = type.key();
             Optional<Integer> slice =
                     type.idPrefix().map(prefix -> key.sliceOf(persistenceId.substring(prefix.length())));
             return read(
+                    reader(mode),
                     key,
                     slice.orElse(0),
                     slice.orElse(LAST_SLICE),
                     ReplicatedOffset.NONE,
-                    mode,
                     event -> event.persistenceId(key).equals(persistenceId));
         });
     }
@@ -249,33 +258,31 @@ public final class EventQueries {
                         .runWith(Sink.headOption(), system));
     }
 
-    private Source<Stored, NotUsed> read(
+    private static Source<Stored, NotUsed> read(
+            SliceReader reader,
             EntityTypeKey<?> key,
             int minSlice,
             int maxSlice,
             ReplicatedOffset start,
-            QueryMode mode,
             Predicate<Happened> condition) {
-        String source = key.group();
-        Source<org.uitto.events.EventEnvelope<EntityEvent>, NotUsed> all = mode == QueryMode.LIVE
-                ? events.eventsBySlices(key, minSlice, maxSlice, start.in(source))
-                : events.currentEventsBySlices(key, minSlice, maxSlice, start.in(source));
-        return all.mapConcat(next -> next.event() instanceof Happened event && condition.test(event)
-                ? List.of(new Stored(
-                        source,
-                        next.offset(),
-                        event.persistenceId(key),
-                        event.sequenceNr(),
-                        event.event(),
-                        next.timestamp()))
-                : List.of());
+        var setter = ReplicatedOffset.setterOf(key.group());
+        return reader.read(key, minSlice, maxSlice, start.in(key.group()))
+                .mapConcat(next -> next.event() instanceof Happened event && condition.test(event)
+                        ? List.of(new Stored(
+                                setter,
+                                next.offset(),
+                                event.persistenceId(key),
+                                event.sequenceNr(),
+                                event.event(),
+                                next.timestamp()))
+                        : List.of());
     }
 
     /** Gives each event the offset that covers it and all that were emitted before it. For one materialization. */
     private static Source<EventEnvelope, NotUsed> withOffsets(Source<Stored, NotUsed> stored, ReplicatedOffset start) {
         ReplicatedOffset[] latest = {start};
         return stored.map(event -> {
-            latest[0] = latest[0].with(event.source(), event.offset());
+            latest[0] = event.addTo(latest[0]);
             return event.envelope(latest[0]);
         });
     }

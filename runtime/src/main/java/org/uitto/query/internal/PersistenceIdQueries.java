@@ -9,11 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityEvent;
-import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityIdSource;
 import org.uitto.entity.EntityTypeInfo;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventEnvelope;
@@ -25,7 +24,6 @@ import org.uitto.events.Events;
  * end with the entity id are stored only in the events, and are read from these.
  */
 public final class PersistenceIdQueries {
-    private static final int PAGE_SIZE = 1_000;
     private static final int LAST_SLICE = EntityTypeKey.SLICES - 1;
 
     private final ActorSystem<?> system;
@@ -118,13 +116,9 @@ public final class PersistenceIdQueries {
     }
 
     private Source<String, NotUsed> fromStates(EntityTypeInfo type, String prefix, Optional<String> afterId) {
-        return Source.<Optional<String>, EntityPage>unfoldAsync(
+        return EntityIdSource.of(
                         afterId.map(id -> id.substring(prefix.length())),
-                        cursor -> ClusterSharding.get(system)
-                                .entityIds(type.key(), cursor, PAGE_SIZE, timeout)
-                                .thenApply(page -> Optional.of(Pair.create(page.next(), page))))
-                .takeWhile(page -> page.next().isPresent(), true)
-                .mapConcat(EntityPage::entityIds)
+                        (cursor, limit) -> ClusterSharding.get(system).entityIds(type.key(), cursor, limit, timeout))
                 .map(prefix::concat);
     }
 

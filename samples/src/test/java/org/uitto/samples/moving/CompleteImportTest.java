@@ -33,6 +33,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityGroup;
+import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.importing.EntityImport;
 import org.uitto.entity.importing.ImportOutcome;
@@ -209,6 +211,30 @@ class CompleteImportTest {
         }
 
         assertEquals(new ImportOutcome(2, 1, 0, Map.of()), get(tills().run()));
+    }
+
+    @Test
+    @Tag("thorough")
+    void followsASplitThatHappensWhileItRuns() throws Exception {
+        List<String> ids = List.of("anna", "bert", "cleo", "dora", "emil");
+        for (String id : ids) {
+            persist(id, NO_SNAPSHOT, 1L, 20L);
+        }
+        upgrade();
+        EntityImport splitting = tills().withParallelism(1).translating(event -> {
+            EntitySplitting.of(system)
+                    .split(key, 1, TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+            return List.of(event);
+        });
+
+        assertEquals(new ImportOutcome(5, 10, 0, Map.of()), get(splitting.finish()));
+
+        assertEquals(2, get(ClusterSharding.get(system).groups(key, TIMEOUT)).size());
+        for (String id : ids) {
+            assertEquals(21, add(id, 0));
+        }
     }
 
     @Test

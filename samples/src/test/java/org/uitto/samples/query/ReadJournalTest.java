@@ -12,8 +12,11 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -27,8 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.japi.function.Function;
@@ -55,6 +60,7 @@ import org.uitto.ReplicatedActor;
 import org.uitto.daemon.ShardedDaemonProcess;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
+import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventsGoneException;
 import org.uitto.projection.EventProvider;
@@ -387,6 +393,72 @@ class ReadJournalTest {
                 values.stream().sorted().toList());
         stop();
         keepsTheDatabase.close();
+    }
+
+    /** The offsets hold three groups for certain, so the splits exceed the limit. The handler fails at every seventh call. */
+    @Test
+    @Tag("thorough")
+    void projectionsAndQueriesFollowSplits() throws Exception {
+        start("pekko.loglevel = OFF, uitto.events.max-offset-length = 50");
+        String url = "jdbc:h2:mem:" + UUID.randomUUID();
+        Supplier<Session> sessions = () -> Session.open(url);
+        BlockingQueue<org.apache.pekko.projection.eventsourced.EventEnvelope<Reading>> handled =
+                new LinkedBlockingQueue<>();
+        AtomicInteger calls = new AtomicInteger();
+        Behavior<ProjectionBehavior.Command> projection =
+                projection("readings-0", sessions, JdbcHandler.fromFunction((session, envelope) -> {
+                    if (calls.incrementAndGet() % 7 == 0) {
+                        throw new IllegalStateException("expected");
+                    }
+                    handled.add(envelope);
+                }));
+        Session keepsTheDatabase = sessions.get();
+        get(JdbcProjection.createTablesIfNotExists(sessions, system));
+        system.systemActorOf(projection, "projection", Props.empty());
+        List<String> ids = List.of(idIn(100), idIn(750), idIn(850), idIn(950));
+        SinkQueueWithCancel<String> liveIds = journal.persistenceIds().runWith(Sink.queue(), system);
+        Map<String, Long> counts = new HashMap<>();
+
+        for (int firstSlice : List.of(0, 800, 900)) {
+            CompletableFuture<?> split =
+                    EntitySplitting.of(system).split(GAS, firstSlice, TIMEOUT).toCompletableFuture();
+            for (int round = 0; round < 2; round++) { // During and after the split.
+                for (String id : ids) {
+                    submit(GAS, id, 0, 2, 4);
+                }
+                get(split);
+            }
+            for (int i = 0; i < 6 * ids.size(); i++) {
+                var next = handled.take();
+                assertEquals(counts.merge(next.persistenceId(), 1L, Long::sum), next.sequenceNr());
+            }
+        }
+
+        assertEquals(
+                LongStream.rangeClosed(2, 17).boxed().toList(),
+                all(journal.currentEventsByPersistenceId("Gas|" + idIn(950), 2, 17)
+                        .map(EventEnvelope::sequenceNr)));
+        assertEquals(
+                36, all(journal.currentEventsBySlices("Gas", 800, 1023, START)).size());
+        submit(GAS, idIn(990), 1);
+        Set<String> listed = new HashSet<>();
+        while (listed.size() <= ids.size()) {
+            assertTrue(listed.add(get(liveIds.pull()).orElseThrow()));
+        }
+        assertEquals(listed, Set.copyOf(all(journal.currentPersistenceIds())));
+        Throwable refused = failureOf(journal.eventsByTag("readings-0", START));
+        assertTrue(refused.toString().contains("reads 5 groups"), refused::toString);
+        assertEquals(List.of(), List.copyOf(handled));
+        stop();
+        keepsTheDatabase.close();
+    }
+
+    private static String idIn(int slice) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> "meter-" + i)
+                .filter(id -> GAS.sliceOf(id) == slice)
+                .findFirst()
+                .orElseThrow();
     }
 
     private record Session(Connection connection) implements JdbcSession {

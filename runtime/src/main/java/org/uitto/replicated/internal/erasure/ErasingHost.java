@@ -10,6 +10,17 @@ public interface ErasingHost {
     /** Returns the id of the entity that {@code event} belongs to; empty if it belongs to none. */
     Optional<String> entityOf(Object event);
 
-    /** Returns whether {@code event} erases the earlier events of its entity. */
-    boolean isErasure(Object event);
+    /** Returns what {@code event} means for the data of erased entities. */
+    Impact impactOf(Object event);
+
+    /** The impact of an event on the data of erased entities. */
+    enum Impact {
+        NONE,
+        /** It erases the earlier events of its entity, and the state no longer has the entity. */
+        ERASES,
+        /** It erases the earlier events of its entity, but the handover of a split keeps a copy of the entity's state. */
+        ERASES_EXCEPT_COPY,
+        /** It drops the handover. */
+        DROPS_COPIES
+    }
 }

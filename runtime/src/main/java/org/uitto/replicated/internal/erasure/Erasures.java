@@ -5,6 +5,8 @@ import com.esotericsoftware.kryo.io.Output;
 import scala.Option;
 import scala.collection.immutable.HashMap;
 import scala.collection.immutable.HashMap$;
+import scala.collection.immutable.HashSet;
+import scala.collection.immutable.HashSet$;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
@@ -13,19 +15,64 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 public final class Erasures {
     /** No entity was erased. */
-    public static final Erasures NONE = new Erasures(HashMap$.MODULE$.empty(), 0);
+    public static final Erasures NONE = new Erasures(HashMap$.MODULE$.empty(), HashSet$.MODULE$.empty(), 0);
+
+    /** The {@linkplain #indexToPurge index to purge} of an entity that the state still has a copy of. */
+    public static final long HELD = Long.MAX_VALUE;
 
     private final HashMap<String, Long> indexes;
+
+    /** The erased entities that the handover of a split still has a copy of. */
+    private final HashSet<String> held;
+
     private final long lastIndex;
 
-    private Erasures(HashMap<String, Long> indexes, long lastIndex) {
+    private Erasures(HashMap<String, Long> indexes, HashSet<String> held, long lastIndex) {
         this.indexes = indexes;
+        this.held = held;
         this.lastIndex = lastIndex;
     }
 
-    /** Returns a copy in which the entry at {@code index} has erased {@code entityId}. */
-    public Erasures with(String entityId, long index) {
-        return new Erasures(indexes.updated(entityId, index), Math.max(lastIndex, index));
+    /** Returns the erasures after {@code event} of the entry at {@code index}; this object if the event has no effect on them. */
+    public Erasures after(ErasingHost host, Object event, long index) {
+        return switch (host.impactOf(event)) {
+            case NONE -> this;
+            case ERASES -> with(host.entityOf(event).orElseThrow(), index);
+            case ERASES_EXCEPT_COPY -> {
+                String entityId = host.entityOf(event).orElseThrow();
+                yield with(entityId, index).holding(entityId);
+            }
+            case DROPS_COPIES -> held.isEmpty() ? this : released(index);
+        };
+    }
+
+    private Erasures with(String entityId, long index) {
+        return new Erasures(indexes.updated(entityId, index), held, Math.max(lastIndex, index));
+    }
+
+    private Erasures holding(String entityId) {
+        return new Erasures(indexes, held.incl(entityId), lastIndex);
+    }
+
+    /** Repeats the erasures, so that snapshots with the copies are purged. The entities have moved, and have no later events here. */
+    private Erasures released(long index) {
+        Erasures all = new Erasures(indexes, NONE.held, lastIndex);
+        for (String entityId : CollectionConverters.asJava(held)) {
+            all = all.with(entityId, index);
+        }
+        return all;
+    }
+
+    /**
+     * Returns the index up to which a replica must have purged its disk; 0 if there is no such erasure, and {@link #HELD} if no purge suffices yet.
+     *
+     * @param entityId empty for all entities
+     */
+    public long indexToPurge(String entityId) {
+        if (entityId.isEmpty()) {
+            return held.isEmpty() ? lastIndex : HELD;
+        }
+        return held.contains(entityId) ? HELD : indexOf(entityId);
     }
 
     /** Returns the index of the latest erasure of any entity; 0 if there is none. */
@@ -39,13 +86,17 @@ public final class Erasures {
         return index.isDefined() ? index.get() : 0;
     }
 
-    /** Encodes each entity id (string) and its index (varint). */
+    /** Encodes each entity id (string) and its index (varint), and then each held one with index 0. */
     public byte[] toBytes() {
         Output output = new Output(256, -1);
         CollectionConverters.asJava(indexes).forEach((entityId, index) -> {
             output.writeString(entityId);
             output.writeVarLong(index, true);
         });
+        for (String entityId : CollectionConverters.asJava(held)) {
+            output.writeString(entityId);
+            output.writeVarLong(0, true);
+        }
         return output.toBytes();
     }
 
@@ -53,7 +104,9 @@ public final class Erasures {
     public static Erasures ofBytes(byte[] bytes) {
         Erasures all = NONE;
         for (Input input = new Input(bytes); !input.end(); ) {
-            all = all.with(input.readString(), input.readVarLong(true));
+            String entityId = input.readString();
+            long index = input.readVarLong(true);
+            all = index == 0 ? all.holding(entityId) : all.with(entityId, index);
         }
         return all;
     }

@@ -117,8 +117,7 @@ final class EventEndpoint {
     }
 
     void request(GetErasure request) {
-        Erasures erasures = applied.erasures();
-        long index = request.entityId().isEmpty() ? erasures.lastIndex() : erasures.indexOf(request.entityId());
+        long index = applied.erasures().indexToPurge(request.entityId());
         if (purger == null) {
             request.replyTo().tell(new ErasureProgress(applied.index(), index, 0, ""));
         } else {

@@ -321,8 +321,9 @@ public final class CommittedState<Event, State> {
     }
 
     private void recordIfErasure(Event event) {
-        if (erasingHost != null && event != null && erasingHost.isErasure(event)) {
-            erasures = erasures.with(erasingHost.entityOf(event).orElseThrow(), index);
+        Erasures next = erasingHost == null || event == null ? erasures : erasures.after(erasingHost, event, index);
+        if (!next.equals(erasures)) {
+            erasures = next;
             sessions.excludeRepliesFromSnapshots();
         }
     }

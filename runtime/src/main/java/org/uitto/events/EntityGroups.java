@@ -1,0 +1,28 @@
+package org.uitto.events;
+
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.GroupLayout;
+
+/** The groups of one entity type, by number, as a stream reads them. */
+interface EntityGroups {
+    /** Emits a layout that may be stale. Needs no leader. */
+    Source<GroupLayout, NotUsed> knownLayout();
+
+    /** Emits a layout that includes every split whose cut is committed. */
+    Source<GroupLayout, NotUsed> latestLayout();
+
+    /**
+     * Streams all events of a group, for one materialization. Unless the stream is live, it ends with the events that are committed at this call.
+     *
+     * @param isMerged see {@link GroupEventStream}
+     */
+    Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive, boolean isMerged);
+
+    /** Requests a group's commit index from its leader. */
+    CompletionStage<Long> committedIndex(int number);
+
+    String nameOf(int number);
+}

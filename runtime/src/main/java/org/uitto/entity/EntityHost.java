@@ -32,6 +32,7 @@ import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.erasure.ErasingHost;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 
 /**
  * The replicated actor that hosts all entities of a type, or those of some of its slices. It dispatches each command and
@@ -82,6 +83,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         this.guard = MutableStateCopier.ofEntities(codec);
         LongSupplier now = () -> clock.getAsLong();
         ActiveEntityCache<Command> active = new ActiveEntityCache<>(key, behaviors, codec, guard, maxActiveCount);
+        active.useMemoryLimit(HeapMonitor.get(system)::isFull);
         this.events = new EntityEventHandler<>(key, codec, active);
         this.groupCount = new GroupCount(setup, Effect());
         this.invoker = new EntityInvoker<>(system, key, events, groupCount, now, () -> hasThirdVersion.getAsBoolean());
@@ -162,6 +164,11 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     @Override
     public Iterator<?> timerCorrections(Object state) {
         return timers.corrections((Entities) state);
+    }
+
+    @Override
+    public int growth(Object before, List<?> persisted, Object after) {
+        return EntityGrowth.of(key, codec, (Entities) before, persisted, (Entities) after);
     }
 
     @Override

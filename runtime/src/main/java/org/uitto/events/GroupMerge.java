@@ -1,6 +1,7 @@
 package org.uitto.events;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,10 @@ import java.util.Objects;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.BoundedSourceQueue;
+import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
@@ -20,7 +23,7 @@ import org.uitto.entity.Split;
  * One materialization of a stream over the groups of a slice range. It enters a new group when it has passed the cut in the parent, and leaves a
  * parent that has none of the slices left.
  *
- * <p>Reading a group and looking up the layout are <i>tasks</i>: sources that a single stage merges, which serves them in turn. They run in the
+ * <p>Reading a group and looking up the layout are <i>tasks</i>: sources that are merged as they are added. They run in the
  * stream's actor, so the fields need no locks.
  */
 final class GroupMerge {
@@ -103,17 +106,21 @@ final class GroupMerge {
     }
 
     private void start() {
+        List<Graph<SourceShape<Step>, ?>> entered = new ArrayList<>();
         for (int place = 0; place < latest.size(); place++) {
             if (!latest.isWaiting(place) && !latest.isFinished(place)) {
-                enter(place);
+                entered.add(enter(place));
             } else if (latest.isWaiting(place) && !isLive) {
                 prepared.put(place, eventsOf(place, latest.at(place), false));
             }
         }
+        // One stage serves these groups strictly in turn, which separate tasks do only if the consumer is slow.
+        run(Source.<Step>empty().mergeAll(entered, false));
         checkForSkippedCuts(Duration.ZERO);
     }
 
-    private void enter(int place) {
+    /** Returns the task that reads a group. */
+    private Source<Step, NotUsed> enter(int place) {
         EventOffset after = latest.at(place);
         if (after.compareTo(GroupPositions.FIRST_ENTRY) > 0) {
             unchecked.put(place, after);
@@ -122,9 +129,9 @@ final class GroupMerge {
         SharedKillSwitch reader = KillSwitches.shared(groups.nameOf(latest.numberAt(place)));
         readers.put(place, reader);
         long indexBase = latest.indexBase(place);
-        run((events != null ? events : eventsOf(place, after, isLive))
+        return (events != null ? events : eventsOf(place, after, isLive))
                 .via(reader.flow())
-                .map(envelope -> new Read(place, indexBase, envelope)));
+                .map(envelope -> new Read(place, indexBase, envelope));
     }
 
     private void onCut(int place, int number) {
@@ -152,7 +159,7 @@ final class GroupMerge {
     }
 
     private void passCuts(int place, int lastNumber) {
-        latest.passCuts(place, lastNumber).forEach(this::enter);
+        latest.passCuts(place, lastNumber).forEach(child -> run(enter(child)));
         if (latest.isFinished(place)) {
             Objects.requireNonNull(readers.get(place)).shutdown();
         }

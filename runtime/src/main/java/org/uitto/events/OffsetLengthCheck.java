@@ -38,23 +38,31 @@ public final class OffsetLengthCheck {
         this.required = required;
     }
 
-    /** Returns {@link Events#eventsBySlices} for one of the query's entity types, with the check. */
-    public Source<EventEnvelope<EntityEvent>, NotUsed> eventsBySlices(
-            EntityTypeKey<?> type, int minSlice, int maxSlice, EventOffset after) {
-        EntityEventStream stream = Events.of(system).slices(type, minSlice, maxSlice);
-        return stream.groups().flatMapConcat(groups -> {
+    /** Emits the number of groups that the query reads of one of its entity types, or fails if it has to refuse them. Can be repeated. */
+    public Source<Integer, NotUsed> admit(EntityTypeKey<?> type, int minSlice, int maxSlice) {
+        return Events.of(system).slices(type, minSlice, maxSlice).groups().map(groups -> {
             if (required != Required.NO_GROUPS) {
                 require(type, required == Required.ALL_GROUPS ? groups.size() : groups.initialCount());
             }
             warnIfTooMany(type, groups.size());
-            int[] checkedCount = {groups.size()};
-            return stream.after(after, true).map(envelope -> {
-                if (envelope.offset().groups().size() > checkedCount[0]) {
-                    checkedCount[0] = envelope.offset().groups().size();
-                    warnIfTooMany(type, checkedCount[0]);
-                }
-                return envelope;
-            });
+            return groups.size();
+        });
+    }
+
+    /** Returns {@link Events#eventsBySlices} for one of the query's entity types, with the check. */
+    public Source<EventEnvelope<EntityEvent>, NotUsed> eventsBySlices(
+            EntityTypeKey<?> type, int minSlice, int maxSlice, EventOffset after) {
+        return admit(type, minSlice, maxSlice).flatMapConcat(groupCount -> {
+            int[] checkedCount = {groupCount};
+            return Events.of(system)
+                    .eventsBySlices(type, minSlice, maxSlice, after)
+                    .map(envelope -> {
+                        if (envelope.offset().groups().size() > checkedCount[0]) {
+                            checkedCount[0] = envelope.offset().groups().size();
+                            warnIfTooMany(type, checkedCount[0]);
+                        }
+                        return envelope;
+                    });
         });
     }
 
@@ -64,8 +72,10 @@ public final class OffsetLengthCheck {
     }
 
     private synchronized void warnIfTooMany(EntityTypeKey<?> type, int groupCount) {
-        counts.put(type.name(), groupCount);
-        offsets.misfit(query, counts.size(), sumOf(counts)).ifPresent(system.log()::warn);
+        if (groupCount > counts.getOrDefault(type.name(), 0)) {
+            counts.put(type.name(), groupCount);
+            offsets.misfit(query, counts.size(), sumOf(counts)).ifPresent(system.log()::warn);
+        }
     }
 
     private static int sumOf(Map<String, Integer> counts) {

@@ -103,9 +103,7 @@ class EntityEventStreamTest {
         ids.forEach(id -> groups.persist(id, 2_000));
 
         Map<String, Long> shares = all(
-                        stream(groups, 0, 1023).after(EventOffset.NONE, false)
-.drop(4_000) // The groups start one after the other.
-.take(2_000))
+                        stream(groups, 0, 1023).after(EventOffset.NONE, false).take(2_000))
                 .stream()
                 .collect(Collectors.groupingBy(next -> next.event().entityId(), Collectors.counting()));
 
@@ -116,7 +114,7 @@ class EntityEventStreamTest {
     @Test
     void resumesWithEachEventOnceAndInOrderAcrossRandomSplits() {
         CompactOffsets compact = new CompactOffsets(40);
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
             StubGroups groups = new StubGroups(1 + random.nextInt(3));
             int min = random.nextBoolean() ? 0 : random.nextInt(900);

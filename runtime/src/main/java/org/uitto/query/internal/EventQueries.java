@@ -104,11 +104,14 @@ public final class EventQueries {
             if (mode == QueryMode.CURRENT && known.isEmpty()) {
                 throw noTypes.get();
             }
+            OffsetLengthCheck check = lengthCheck("tag " + tag, start);
             Source<EntityTypeInfo, NotUsed> tagged = mode == QueryMode.CURRENT
                     ? Source.from(known)
-                    : failIfNone(types.live().filter(EntityTypeInfo::hasTags), timeout, noTypes);
+                    : failIfNone(types.live().filter(EntityTypeInfo::hasTags), timeout, noTypes)
+                            .flatMapConcat(type ->
+                                    check.admit(type.key(), 0, LAST_SLICE).map(count -> type));
             Predicate<Happened> hasTag = event -> event.tags().contains(tag);
-            SliceReader reader = storableReader("tag " + tag, start, mode);
+            SliceReader reader = reader(mode, check::eventsBySlices);
             return withOffsets(
                     tagged.flatMapMerge(
                             Integer.MAX_VALUE, type -> read(reader, type.key(), 0, LAST_SLICE, start, hasTag)),
@@ -116,14 +119,14 @@ public final class EventQueries {
         });
     }
 
-    private SliceReader reader(QueryMode mode) {
-        return mode == QueryMode.LIVE ? events::eventsBySlices : events::currentEventsBySlices;
+    private SliceReader reader(QueryMode mode, SliceReader live) {
+        return mode == QueryMode.LIVE ? live : events::currentEventsBySlices;
     }
 
-    /** Returns a reader that checks the length of the offsets of a live query, which is expected to feed a projection. */
-    private SliceReader storableReader(String query, ReplicatedOffset start, QueryMode mode) {
-        Required required = start.equals(ReplicatedOffset.NONE) ? Required.ALL_GROUPS : Required.INITIAL_GROUPS;
-        return mode == QueryMode.LIVE ? new OffsetLengthCheck(system, query, required)::eventsBySlices : reader(mode);
+    /** Returns the check for a live query, which is expected to feed a projection. */
+    private OffsetLengthCheck lengthCheck(String query, ReplicatedOffset start) {
+        return new OffsetLengthCheck(
+                system, query, start.equals(ReplicatedOffset.NONE) ? Required.ALL_GROUPS : Required.INITIAL_GROUPS);
     }
 
     /** Streams the events of the entities whose persistence ids have {@code entityType} and a slice in the inclusive range. */
@@ -139,8 +142,9 @@ public final class EventQueries {
             // Entities are placed by the slice of their default persistence id; other ids are in all groups.
             int first = hasDefaultIds(type) ? minSlice : 0;
             int last = hasDefaultIds(type) ? maxSlice : LAST_SLICE;
-            SliceReader reader =
-                    storableReader("slices " + minSlice + " to " + maxSlice + " of " + entityType, start, mode);
+            OffsetLengthCheck check =
+                    lengthCheck("slices " + minSlice + " to " + maxSlice + " of " + entityType, start);
+            SliceReader reader = reader(mode, check::eventsBySlices);
             Source<Stored, NotUsed> stored = read(reader, type.key(), first, last, start, event -> {
                 int slice = slices().sliceForPersistenceId(event.persistenceId(type.key()));
                 return slice >= minSlice && slice <= maxSlice;
@@ -226,7 +230,7 @@ public final class EventQueries {
             Optional<Integer> slice =
                     type.idPrefix().map(prefix -> key.sliceOf(persistenceId.substring(prefix.length())));
             return read(
-                    reader(mode),
+                    reader(mode, events::eventsBySlices),
                     key,
                     slice.orElse(0),
                     slice.orElse(LAST_SLICE),

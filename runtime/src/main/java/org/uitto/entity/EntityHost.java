@@ -150,6 +150,9 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     @SuppressWarnings("ReferenceEquality") // Comparing the entities of a handover would be slow.
     public void passOn(Object state) {
         Entities entities = (Entities) state;
+        if (setup.usage() != null) {
+            setup.usage().onCommitted(entities);
+        }
         if (entities.splitState() != passedOn) {
             passedOn = entities.splitState();
             setup.handovers().update(entities);
@@ -236,6 +239,9 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private Effect<EntityEvent, Entities> handle(Entities entities, EntityCommand<Command> command) {
         if (command instanceof ShardingEnvelope<Command> envelope) {
             String id = envelope.entityId();
+            if (setup.usage() != null) {
+                setup.usage().onCommand(key.sliceOf(id));
+            }
             return invoker.start(entities, id, entities.findOwned(key, id)).handle(envelope.message());
         } else if (command instanceof Ring<Command> fired) {
             return fired.entityId().equals(GroupCount.TIMER_ID)

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -105,6 +106,9 @@ final class EntityTypeRouter {
     }
 
     private void adopt(GroupLayout next) {
+        Objects.requireNonNull(layout)
+                .undoneIn(next)
+                .forEach(split -> CommandRouter.onUndone(node.ref(GroupLayout.nameOf(key, split.number()))));
         layout = next;
         router.reroute(proxies(next));
         if (!next.splits().isEmpty() && !isChecking) {

@@ -14,6 +14,7 @@ import org.uitto.tools.cli.RootCommand;
 import org.uitto.tools.commandline.CompletionCommand;
 import org.uitto.tools.journal.JournalCommand;
 import org.uitto.tools.node.NodeCommand;
+import org.uitto.tools.node.TrainCommand;
 import org.uitto.tools.operations.BackupCommand;
 import org.uitto.tools.operations.BalanceCommand;
 import org.uitto.tools.operations.EraseCommand;
@@ -22,6 +23,7 @@ import org.uitto.tools.operations.MembersCommand;
 import org.uitto.tools.operations.RecoverCommand;
 import org.uitto.tools.operations.RestoreCommand;
 import org.uitto.tools.operations.SnapshotCommand;
+import org.uitto.tools.operations.SplitCommand;
 import org.uitto.tools.operations.StatusCommand;
 import org.uitto.tools.operations.TopCommand;
 import org.uitto.tools.operations.TransferCommand;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Command;
             SnapshotCommand.class,
             EraseCommand.class,
             MembersCommand.class,
+            SplitCommand.class,
             BalanceCommand.class,
             UpgradeCommand.class,
             BackupCommand.class,
@@ -55,6 +58,7 @@ import picocli.CommandLine.Command;
             DemoCommand.class,
             BankCommand.class,
             BenchCommand.class,
+            TrainCommand.class,
             SoakCommand.class,
             ChaosCommand.class,
             JournalCommand.class,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
@@ -25,7 +26,7 @@ import org.uitto.laboratory.cluster.SampleActor;
  * profile {@code versus}.
  */
 final class BesideRelease {
-    private static final List<Integer> IN_FLIGHT = List.of(1, 16, 256, 1024);
+    private static final List<Integer> DEFAULT_IN_FLIGHT = List.of(1, 16, 256, 1024);
     private static final Duration TURN = Duration.ofMillis(500);
 
     /** @param cpuMicros CPU time of all four processes per write */
@@ -84,18 +85,24 @@ final class BesideRelease {
 
     private BesideRelease() {}
 
-    /** Arguments: the older jar, the newer one, rounds to warm up, rounds to measure. A round takes 4 s. */
+    /**
+     * Arguments: the older jar, the newer one, rounds to warm up, rounds to measure, and optionally the numbers of commands in
+     * flight. A round takes 1 s for each of these numbers.
+     */
     public static void main(String[] arguments) throws Exception {
+        List<Integer> inFlight = arguments.length > 4
+                ? Stream.of(arguments).skip(4).map(Integer::valueOf).toList()
+                : DEFAULT_IN_FLIGHT;
         try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath());
                 Version newer = new Version(Path.of(arguments[1]).toAbsolutePath())) {
-            List<List<Turn[]>> pairs = IN_FLIGHT.stream()
+            List<List<Turn[]>> pairs = inFlight.stream()
                     .<List<Turn[]>>map(level -> new ArrayList<>())
                     .toList();
             for (int round = -Integer.parseInt(arguments[2]); round < Integer.parseInt(arguments[3]); round++) {
-                for (int level = 0; level < IN_FLIGHT.size(); level++) {
+                for (int level = 0; level < inFlight.size(); level++) {
                     Turn[] pair = new Turn[2];
                     for (int each : round % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
-                        pair[each] = (each == 0 ? older : newer).write(IN_FLIGHT.get(level));
+                        pair[each] = (each == 0 ? older : newer).write(inFlight.get(level));
                     }
                     if (round >= 0) {
                         pairs.get(level).add(pair);
@@ -104,8 +111,8 @@ final class BesideRelease {
             }
             System.out.println(
                     "in flight | writes/s: older, newer, ratio (quartiles) | CPU time per write in us: older, newer, ratio (quartiles)");
-            IntStream.range(0, IN_FLIGHT.size())
-                    .forEach(level -> System.out.println(IN_FLIGHT.get(level) + " | "
+            IntStream.range(0, inFlight.size())
+                    .forEach(level -> System.out.println(inFlight.get(level) + " | "
                             + compared(pairs.get(level), Turn::perSecond) + " | "
                             + compared(pairs.get(level), Turn::cpuMicros)));
         }

@@ -204,11 +204,18 @@ class DeploymentFilesTest {
     void theImageHasTheJarThatIsBuilt() throws IOException {
         Matcher name = Pattern.compile("<finalName>(.*)</finalName>").matcher(Files.readString(Path.of("pom.xml")));
         assertTrue(name.find());
-        String[] copied = image.single("COPY").split(" ", -1);
+        List<String> copied = List.of(image.single("COPY").split(" ", -1));
+        String directory = copied.get(copied.size() - 1);
         List<String> command = image.command();
 
-        assertEquals("samples/target/" + name.group(1) + ".jar", copied[0]);
-        assertEquals(copied[1], command.get(command.indexOf("-jar") + 1));
+        assertEquals(
+                List.of(
+                        "samples/target/" + name.group(1) + ".jar",
+                        "config/uitto-java",
+                        "config/small-machine.options"),
+                copied.subList(0, copied.size() - 1));
+        assertEquals(directory + "uitto-java", command.get(0));
+        assertEquals(directory + name.group(1) + ".jar", command.get(command.indexOf("-jar") + 1));
         assertEquals(
                 portOf("uitto") + " " + portOf("web"), image.single("EXPOSE"), "the ports are those of the manifest");
     }
@@ -219,7 +226,7 @@ class DeploymentFilesTest {
         List<String> service = List.of(inService("ExecStart").split(" ", -1));
         List<String> command = image.command();
 
-        assertTrue(service.get(0).endsWith("/java"));
+        assertEquals(command.get(0), service.get(0));
         assertEquals(command.subList(command.indexOf("-jar"), command.size()), service.subList(1, service.size()));
     }
 
@@ -232,9 +239,10 @@ class DeploymentFilesTest {
 
     @Test
     void systemdAcceptsTheUnitFile(@TempDir Path folder) throws IOException, InterruptedException {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        Path launcher = Path.of("../config/uitto-java").toRealPath();
         Path unit = Files.writeString(
-                folder.resolve("uitto.service"), Files.readString(SERVICE).replace("/usr/bin/java", java.toString()));
+                folder.resolve("uitto.service"),
+                Files.readString(SERVICE).replace("/opt/uitto/uitto-java", launcher.toString()));
         Process verify;
         try {
             verify = new ProcessBuilder("systemd-analyze", "verify", "--man=no", unit.toString())

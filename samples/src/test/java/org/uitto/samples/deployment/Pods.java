@@ -79,6 +79,11 @@ final class Pods implements AutoCloseable {
         Path jar = below(root, command.get(command.indexOf("-jar") + 1));
         Files.createDirectories(jar.getParent());
         writeJar(jar);
+        Files.copy(
+                Path.of("../config/uitto-java"),
+                below(root, command.get(0)),
+                StandardCopyOption.COPY_ATTRIBUTES,
+                StandardCopyOption.REPLACE_EXISTING);
     }
 
     private static Path below(Path root, String path) {
@@ -111,6 +116,7 @@ final class Pods implements AutoCloseable {
         Map<String, String> environment = builder.environment();
         environment.putAll(image.environment());
         environment.put("POD_NAME", pod);
+        environment.put("UITTO_CACHE", "off"); // The image's cache is created when the image is built.
         environment.merge(
                 "PATH",
                 Path.of(System.getProperty("java.home"), "bin").toString(),

@@ -1,8 +1,10 @@
 package org.uitto.laboratory.bench;
 
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -10,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -72,7 +75,7 @@ final class Bench implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException {
         LocalCluster cluster = LocalCluster.create(
                 SampleActor.LEDGER,
-                new LocalCluster.Options(leases ? "uitto.raft.lease-reads = on" : "", List.of(GcPauses.OPTION)));
+                new LocalCluster.Options(leases ? "uitto.raft.lease-reads = on" : "", nodeOptions()));
         byte[] payload = new byte[payloadBytes];
         ThreadLocalRandom.current().nextBytes(payload);
         try {
@@ -91,6 +94,13 @@ final class Bench implements AutoCloseable {
             cluster.close();
             throw e;
         }
+    }
+
+    /** Returns the nodes' JVM options: this process's {@code -XX} options, so that all four processes are alike. */
+    private static List<String> nodeOptions() {
+        Stream<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-XX:"));
+        return Stream.concat(own, Stream.of(GcPauses.OPTION)).toList();
     }
 
     private void awaitLeader() throws InterruptedException, ExecutionException, TimeoutException {
@@ -112,7 +122,19 @@ final class Bench implements AutoCloseable {
     /** Keeps {@code inFlight} commands in flight for {@code duration}. */
     Measurement run(Kind kind, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Latencies<AppendLog.Total> latencies = new Latencies<>();
+        return run(kind, inFlight, duration, new Latencies<>());
+    }
+
+    /** Runs the first load on the new cluster, and returns the result of {@link ColdStart#ratesWithin}. */
+    Map<Long, Long> runCold(Kind kind, int inFlight, Duration duration)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ColdStart coldStart = new ColdStart(System::nanoTime);
+        run(kind, inFlight, duration, new Latencies<>(coldStart::onReply));
+        return coldStart.ratesWithin(duration);
+    }
+
+    private Measurement run(Kind kind, int inFlight, Duration duration, Latencies<AppendLog.Total> latencies)
+            throws InterruptedException, ExecutionException, TimeoutException {
         LoadGenerator load = load(kind, latencies);
         Duration serverCpuBefore = cluster.cpuTime();
         Duration clientCpuBefore = ownCpuTime();
@@ -121,9 +143,8 @@ final class Bench implements AutoCloseable {
         long startNanos = System.nanoTime();
         load.start(inFlight);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        while (!latencies
-                .hasResult()) { // On a busy machine the first reply may come late, and a measurement needs at least
-            // one.
+        // On a busy machine the first reply may come late, and a measurement needs at least one.
+        while (!latencies.hasResult()) {
             TimeUnit.MILLISECONDS.sleep(1);
         }
         latencies.closed = true;

@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
         name = "bench",
         description = "Benchmarks three nodes on this machine, each in its own process with an fsynced log, from one"
                 + " client process that keeps a fixed number of commands in flight. An initial warm-up runs at the"
-                + " largest number in flight, for three times the warm-up of each configuration.")
+                + " largest number in flight, for 30 s or three times --warmup. The throughput in its first 5,"
+                + " 10 and 30 seconds is reported as the cold start. The nodes get this process's -XX options.")
 public final class BenchCommand implements Callable<Integer> {
     /** The alternative benchmarks, which are mutually exclusive. */
     private static final class Alternative {
@@ -46,6 +47,14 @@ public final class BenchCommand implements Callable<Integer> {
                         "Measures the throughput and resource use of COUNT entities of 100 bytes beside one replicated actor, with 256 writes"
                                 + " in flight. A shorter second phase measures the latency of entities with 16 in flight.")
         private int entities;
+
+        @Option(
+                names = "--entity-growth",
+                paramLabel = "COUNT",
+                description =
+                        "Creates COUNT entities of 100 bytes on one node in four steps, and measures the time, a snapshot"
+                                + " and the heap at each step, and then a restart.")
+        private int entityGrowth;
 
         @Option(
                 names = "--metrics",
@@ -77,6 +86,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private static final int FIRST_WARMUP_FACTOR = 3;
+    private static final Duration DEFAULT_FIRST_WARMUP = Duration.ofSeconds(30);
     private static final int MAX_PAYLOAD_BYTES = 64 * 1024;
 
     @Spec
@@ -180,8 +190,14 @@ public final class BenchCommand implements Callable<Integer> {
                 return Optional.of(bench.measure(measureTime));
             }
         } else if (alternative.entities > 0) {
-            try (EntitiesBench bench = new EntitiesBench(alternative.entities, entityGroups)) {
+            try (EntitiesBench bench = new EntitiesBench(
+                    alternative.entities, entityGroups, spec.commandLine().getErr()::println)) {
                 return Optional.of(bench.measure(warmupTime, measureTime));
+            }
+        } else if (alternative.entityGrowth > 0) {
+            try (EntityGrowthBench bench = new EntityGrowthBench(alternative.entityGrowth)) {
+                return Optional.of(
+                        bench.measure(step -> print(spec.commandLine().getOut(), step)));
             }
         } else if (alternative.metrics > 0) {
             try (MetricsBench bench = new MetricsBench(alternative.metrics)) {
@@ -228,7 +244,9 @@ public final class BenchCommand implements Callable<Integer> {
         List<Measurement> all = new ArrayList<>();
         try (Bench bench = Bench.start(payload, reads)) {
             int largest = inFlight.stream().mapToInt(Integer::intValue).max().orElseThrow();
-            for (Bench.Kind kind : kinds) {
+            Duration firstWarmup = warmup == null ? DEFAULT_FIRST_WARMUP : warmupTime.multipliedBy(FIRST_WARMUP_FACTOR);
+            Map<Long, Long> coldRates = bench.runCold(kinds.get(0), largest, firstWarmup);
+            for (Bench.Kind kind : kinds.subList(1, kinds.size())) {
                 bench.run(kind, largest, warmupTime.multipliedBy(FIRST_WARMUP_FACTOR));
             }
             if (!json) {
@@ -238,10 +256,18 @@ public final class BenchCommand implements Callable<Integer> {
                 for (int count : inFlight) {
                     bench.run(kind, count, warmupTime);
                     Measurement measured = bench.run(kind, count, measureTime());
-                    out.println(json ? mapper.writeValueAsString(measured.fields()) : measured.row());
+                    Map<String, Object> fields = measured.fields();
+                    if (kind == kinds.get(0) && count == largest) {
+                        coldRates.forEach((period, rate) -> fields.put("per_second_in_first_" + period + "_s", rate));
+                    }
+                    out.println(json ? mapper.writeValueAsString(fields) : measured.row());
                     out.flush();
                     all.add(measured);
                 }
+            }
+            if (!json && !coldRates.isEmpty()) {
+                out.println(ColdStart.describe(largest, coldRates));
+                out.flush();
             }
         }
         return all;
@@ -262,8 +288,10 @@ public final class BenchCommand implements Callable<Integer> {
             throw invalid("--payload: must be from 0 to " + MAX_PAYLOAD_BYTES + " bytes.");
         } else if (alternative.groups < 0 || alternative.groups > 10_000) {
             throw invalid("--groups must be from 1 to 10000.");
-        } else if (alternative.entities < 0 || alternative.entities > 5_000_000) {
-            throw invalid("--entities must be from 1 to 5000000.");
+        } else if (alternative.entities < 0 || alternative.entities > 50_000_000) {
+            throw invalid("--entities must be from 1 to 50000000.");
+        } else if (alternative.entityGrowth < 0 || alternative.entityGrowth > 100_000_000) {
+            throw invalid("--entity-growth must be from 1 to 100000000.");
         } else if (entityGroups < 1 || entityGroups > 128) {
             throw invalid("--entity-groups must be from 1 to 128.");
         } else if (entityGroups > 1 && alternative.entities == 0) {

@@ -10,6 +10,16 @@ final class Latencies<Reply> implements ClosedLoopLoadGenerator.Listener<Reply> 
     final LongAdder errors = new LongAdder();
     volatile boolean closed;
     private volatile boolean hasResult;
+    private final Runnable replyCallback;
+
+    Latencies() {
+        this(() -> {});
+    }
+
+    /** Creates a recorder that also runs {@code replyCallback} for each recorded reply. */
+    Latencies(Runnable replyCallback) {
+        this.replyCallback = replyCallback;
+    }
 
     /** Returns whether any command has completed. */
     boolean hasResult() {
@@ -20,6 +30,7 @@ final class Latencies<Reply> implements ClosedLoopLoadGenerator.Listener<Reply> 
     public void onReply(long sentNanos, Reply reply) {
         if (!closed) {
             nanos.recordValue(System.nanoTime() - sentNanos);
+            replyCallback.run();
         }
         hasResult = true;
     }

@@ -18,13 +18,14 @@ class SmallMachineOptionsTest {
                         java, "@../../config/small-machine.options", "-XX:+PrintCommandLineFlags", "-version")
                 .redirectErrorStream(true)
                 .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8)
+                .replaceAll("(\\.\\d+?)0+ ", "$1 "); // Fractions are padded with zeros.
 
         assertEquals(0, process.waitFor(), output);
         List<String> everywhere = SmallMachineOptions.javaOptions().stream()
                 .filter(option -> !option.contains("HugePages"))
                 .toList();
-        assertEquals(5, everywhere.size());
+        assertEquals(6, everywhere.size());
         everywhere.forEach(option -> assertTrue(output.contains(option + " "), output));
     }
 }

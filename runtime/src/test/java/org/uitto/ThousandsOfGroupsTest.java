@@ -7,7 +7,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +79,7 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
                 uitto.raft.election-timeout { min = 500 ms, max = 1000 ms }
                 # Many times while groups await their turns, however fast the machine is.
                 uitto.proxy.ask-around-interval = 1 s
+                uitto.proxy.give-up-after = 90 s
                 uitto.journal { directory = "%s/"${uitto.node}"/journal", segment-size = 16 MiB, reserve = 0 }
                 """.formatted(folder));
     }
@@ -109,6 +116,39 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
         assertTrue(
                 elections.won.values().stream().allMatch(leaders -> leaders <= MAX_LEADERS),
                 () -> "leaders of each: " + elections.won);
+    }
+
+    @Test
+    void electLastingLeadersWhileEveryNodeSendsEachACommand(TestReporter reporter) throws Exception {
+        Elections elections = new Elections();
+        NODES.forEach(node -> elections.subscribeTo(cluster.system(node)));
+        long beganAtNanos = System.nanoTime();
+        List<List<CompletionStage<Long>>> replies = new ArrayList<>();
+        for (int i = 0; i < COUNT; i++) {
+            String group = "group-" + i;
+            startCounter(group);
+            replies.add(NODES.stream()
+                    .map(node -> AskPattern.<Counter.Command, Long>ask(
+                            raft(node).ref(Counter.Command.class, group),
+                            replyTo -> new Counter.Increment(1, replyTo),
+                            ALL_LED_WITHIN,
+                            cluster.system(node).scheduler()))
+                    .toList());
+        }
+
+        for (List<CompletionStage<Long>> ofGroup : replies) {
+            Set<Long> values = new HashSet<>();
+            for (CompletionStage<Long> reply : ofGroup) {
+                values.add(joined(reply));
+            }
+            assertEquals(Set.of(1L, 2L, 3L), values);
+        }
+
+        reporter.publishEntry(Map.of(
+                "all had replied after", millisSince(beganAtNanos) + " ms",
+                "elections", elections.started + ", won " + elections.wonCount()));
+        assertTrue(elections.started.get() < 2 * COUNT, "elections: " + elections.started);
+        assertTrue(elections.wonCount() < COUNT * 5 / 4, "leaders: " + elections.wonCount());
     }
 
     private static long millisSince(long nanos) {

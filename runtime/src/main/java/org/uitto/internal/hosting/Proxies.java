@@ -21,6 +21,7 @@ import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.proxy.Proxy;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
+import org.uitto.replicated.internal.proxy.ProxyLimits;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 import org.uitto.tls.Certificates;
 
@@ -30,6 +31,7 @@ public final class Proxies {
     private final UittoSettings settings;
     private final CriticalActorWatcher criticalActors;
     private final Lookout reachability;
+    private final ProxyLimits limits = new ProxyLimits(System::nanoTime);
     private final Map<GroupId, ActorRef<Object>> proxies = new ConcurrentHashMap<>();
     private final Map<GroupId, KnownAddresses> contacts = new ConcurrentHashMap<>();
 
@@ -87,8 +89,8 @@ public final class Proxies {
     private ActorRef<Object> newProxy(GroupId group) {
         RemoteReplicas replicas =
                 new RemoteReplicas(system, settings, group, contactsOf(group), Optional.of(reachability));
-        ProxySetup setup =
-                new ProxySetup(group.value(), replicas, settings.proxy(), System::nanoTime, UnaryOperator.identity());
+        ProxySetup setup = new ProxySetup(
+                group.value(), replicas, settings.proxy(), System::nanoTime, UnaryOperator.identity(), limits);
         int incarnation = MessageBatching.get(system).nextIncarnation(criticalActors::add);
         ActorRef<Object> proxy = system.systemActorOf(
                 Proxy.create(setup),

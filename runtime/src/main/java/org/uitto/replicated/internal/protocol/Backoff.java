@@ -33,12 +33,20 @@ public final class Backoff {
         return firstNanos << (isPostponed ? POSTPONED_DOUBLINGS : doublings);
     }
 
-    public void attempted(long nowNanos) {
+    /** Returns whether an attempt at {@code nowNanos} repeats the last one, and does not start a new series. */
+    public boolean isRetry(long nowNanos) {
         // Compare with the maximum delay, not the current one: on an overloaded machine every attempt is late, which
         // must not reset the backoff.
-        boolean isConsecutive =
-                attempted && nowNanos - lastAttemptNanos < 4 * Math.max(waitNanos(), firstNanos << MAX_DOUBLINGS);
-        doublings = isConsecutive ? Math.min(doublings + 1, MAX_DOUBLINGS) : 0;
+        return attempted && nowNanos - lastAttemptNanos < 4 * Math.max(waitNanos(), firstNanos << MAX_DOUBLINGS);
+    }
+
+    public void attempted(long nowNanos) {
+        attempted(nowNanos, isRetry(nowNanos));
+    }
+
+    /** Records an attempt that may have been deferred for any time. */
+    public void attempted(long nowNanos, boolean isRetry) {
+        doublings = isRetry ? Math.min(doublings + 1, MAX_DOUBLINGS) : 0;
         attempted = true;
         lastAttemptNanos = nowNanos;
         isPostponed = false;

@@ -38,6 +38,7 @@ final class CommandQueue {
     private final Backoff sessionRequest;
     private final LargeMessages messages;
     private final RetryTimeouts timeouts;
+    private final BatchThrottle throttle;
     private SizeLimit maxCommandSize;
     private Optional<ActorRef<ReplicaInput>> latestLeader = Optional.empty();
 
@@ -59,19 +60,22 @@ final class CommandQueue {
      *
      * @param group the name of the replicated actor, for error messages
      * @param messages the transport to other nodes
+     * @param throttle decides when a batch may be sent
      */
     CommandQueue(
             String group,
             ProxySettings settings,
             CommandPacker packer,
             ActorRef<ProxyInput> returnAddress,
-            LargeMessages messages) {
+            LargeMessages messages,
+            BatchThrottle throttle) {
         this.group = group;
         this.settings = settings;
         this.packer = packer;
         this.returnAddress = returnAddress;
         this.sessionRequest = new Backoff(settings.suspectAfter());
         this.messages = messages;
+        this.throttle = throttle;
         this.timeouts = new RetryTimeouts(() -> messages.isComing(returnAddress)
                 || latestLeader
                         .filter(leader -> messages.waitingFor(leader) > 0)
@@ -116,7 +120,9 @@ final class CommandQueue {
 
     /** Returns whether a batch can be sent, provided that a leader is known. */
     boolean canSend() {
-        return !waiting.isEmpty() && sent.size() < (route.equals(routeOfSent) ? settings.maxBatchesInFlight() : 1);
+        return !waiting.isEmpty()
+                && !throttle.isWaiting()
+                && sent.size() < (route.equals(routeOfSent) ? settings.maxBatchesInFlight() : 1);
     }
 
     /** Returns whether enough commands can be sent that waiting for more would gain nothing. */
@@ -145,7 +151,8 @@ final class CommandQueue {
     private void send(ActorRef<ReplicaInput> leader, boolean isLocal, long term, long inSession, long nowNanos) {
         while (canSend()
                 && firstNumberWaiting() - firstUnanswered() < BatchHeader.MAX_AHEAD
-                && hasTransportCapacity(leader)) {
+                && hasTransportCapacity(leader)
+                && throttle.tryAcquire()) {
             Optional<Packed> packed =
                     isLocal ? Optional.of(packer.local(waiting)) : packer.serialized(waiting, maxCommandSize);
             if (packed.isPresent()) {
@@ -159,6 +166,7 @@ final class CommandQueue {
                     command.sent(inSession, term);
                 }
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
+                batch.whenComplete(throttle.onSent(commands.size() == 1 && sent.isEmpty()));
                 sent.add(batch);
                 routeOfSent = route;
                 BatchHeader header = new BatchHeader(

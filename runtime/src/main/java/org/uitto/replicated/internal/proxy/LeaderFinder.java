@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.proxy;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -17,20 +18,33 @@ final class LeaderFinder {
     /** With this many checks, a command times out at most 3 % late. */
     private static final int CHECKS_PER_TIMEOUT = 32;
 
+    /** With more addresses than this, a refresh of the member list asks only the leader. */
+    private static final int MAX_REFRESH_CONTACTS = 8;
+
     private final ReplicaLocator locator;
     private final ActorRef<ProxyInput> returnAddress;
     private final Backoff search;
     private final long maxIdleNanos;
+    private final ProxyLimits limits;
+    private final long maxDeferralNanos;
+
+    /** The time that the shared limits have reserved for the next query, if it is a retry that had to wait. */
+    private OptionalLong deferredUntilNanos = OptionalLong.empty();
+
     private Optional<KnownLeader> leader = Optional.empty();
     private long latestTerm;
+    private boolean isReportedSinceRefresh;
     private boolean supportsChunking;
     private boolean supportsBatching;
 
-    LeaderFinder(ReplicaLocator locator, ProxySettings settings, ActorRef<ProxyInput> returnAddress) {
+    LeaderFinder(
+            ReplicaLocator locator, ProxySettings settings, ActorRef<ProxyInput> returnAddress, ProxyLimits limits) {
         this.locator = locator;
         this.returnAddress = returnAddress;
         this.search = new Backoff(settings.searchInterval());
         this.maxIdleNanos = settings.giveUpAfter().toNanos() / CHECKS_PER_TIMEOUT;
+        this.limits = limits;
+        this.maxDeferralNanos = settings.giveUpAfter().toNanos() / 2;
     }
 
     Optional<KnownLeader> leader() {
@@ -53,9 +67,10 @@ final class LeaderFinder {
             return false;
         }
         if (info.term() > latestTerm) {
-            search.reset();
+            resetSearch();
         }
         latestTerm = info.term();
+        isReportedSinceRefresh = true;
         // A follower may not know of the upgrade yet, but a replica without a lineage runs an earlier release.
         supportsBatching =
                 info.acceptsBatches() || (supportsBatching && info.lineage().isPresent());
@@ -91,26 +106,55 @@ final class LeaderFinder {
     /** Forgets the known leader. */
     void forget() {
         leader = Optional.empty();
+        resetSearch();
+    }
+
+    private void resetSearch() {
         search.reset();
+        deferredUntilNanos = OptionalLong.empty();
     }
 
     /**
      * Queries the replicas, with backoff while nothing changes: queries must not burden a slow leader, and a queried
-     * replica reports the next leader on its own.
+     * replica reports the next leader on its own. For the same reason, retries also wait for those of other proxies.
      */
     void searchIfDue(long nowNanos) {
-        if (search.isDue(nowNanos)) {
-            search.attempted(nowNanos);
+        if (!search.isDue(nowNanos)) {
+            return;
+        } else if (deferredUntilNanos.isEmpty() && search.isRetry(nowNanos)) {
+            deferredUntilNanos = OptionalLong.of(limits.reserveQuery(nowNanos, maxDeferralNanos));
+        }
+        if (deferralNanos(nowNanos) == 0) {
+            search.attempted(nowNanos, deferredUntilNanos.isPresent());
+            deferredUntilNanos = OptionalLong.empty();
             search();
         }
     }
 
+    private long deferralNanos(long nowNanos) {
+        return Math.max(0, deferredUntilNanos.orElse(nowNanos) - nowNanos);
+    }
+
     /**
-     * Returns how long the proxy may skip its periodic checks. Without a leader there is little to check, and thousands
+     * Returns how long the proxy may skip its periodic checks. Without a leader or its replies there is little to check, and thousands
      * of polling proxies would take the CPU time that their groups need for elections.
      */
-    long idleNanos() {
-        return leader.isEmpty() ? Math.min(search.waitNanos() / CHECKS_PER_SEARCH, maxIdleNanos) : 0;
+    long idleNanos(long nowNanos) {
+        long searchNanos = leader.isEmpty() ? search.waitNanos() / CHECKS_PER_SEARCH : 0;
+        return Math.min(Math.max(searchNanos, deferralNanos(nowNanos)), maxIdleNanos);
+    }
+
+    /**
+     * Asks for the group's members. In a large cluster it asks only the leader, as long as the previous refresh got a reply.
+     * Otherwise each node would regularly query every node about every group.
+     */
+    void refreshMembers() {
+        if (isReportedSinceRefresh && leader.isPresent() && locator.contacts().size() > MAX_REFRESH_CONTACTS) {
+            locator.ask(leader.get().contact(), new GetLeader(returnAddress));
+        } else {
+            search();
+        }
+        isReportedSinceRefresh = false;
     }
 
     void search() {

@@ -57,13 +57,25 @@ public final class Proxy extends AbstractBehavior<Object> {
      * @param group the name of the replicated actor, for error messages
      * @param clock monotonic nanoseconds
      * @param returnAddress maps the proxy's own ref to the one that replicas reply to
+     * @param limits shared with the other proxies of the actor system
      */
     public record ProxySetup(
             String group,
             ReplicaLocator locator,
             ProxySettings settings,
             LongSupplier clock,
-            UnaryOperator<ActorRef<ProxyInput>> returnAddress) {}
+            UnaryOperator<ActorRef<ProxyInput>> returnAddress,
+            ProxyLimits limits) {
+        /** Creates the parameters of a proxy that shares no limits with others. */
+        public ProxySetup(
+                String group,
+                ReplicaLocator locator,
+                ProxySettings settings,
+                LongSupplier clock,
+                UnaryOperator<ActorRef<ProxyInput>> returnAddress) {
+            this(group, locator, settings, clock, returnAddress, new ProxyLimits(clock));
+        }
+    }
 
     /** The time that the followed history has to report a leader before the proxy moves to a later one. */
     private static final Duration MAX_GRACE_PERIOD = Duration.ofSeconds(1);
@@ -74,6 +86,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final ActorRef<ProxyInput> returnAddress;
     private final ValueCodec codec;
     private final LeaderFinder leaders;
+    private final BatchThrottle throttle;
     private final CommandQueue commands;
     private final MovedCommands moved;
     private final ReadQueue reads;
@@ -96,9 +109,11 @@ public final class Proxy extends AbstractBehavior<Object> {
         this.returnAddress = setup.returnAddress().apply(context.getSelf().narrow());
         this.codec = new ValueCodec(context.getSystem());
         CommandPacker packer = new CommandPacker(codec, AskHome.of(returnAddress), settings, this::onUnsendable);
-        this.leaders = new LeaderFinder(setup.locator(), settings, returnAddress);
+        this.leaders = new LeaderFinder(setup.locator(), settings, returnAddress, setup.limits());
         LargeMessages messages = LargeMessages.get(context.getSystem());
-        this.commands = new CommandQueue(setup.group(), settings, packer, returnAddress, messages);
+        ActorRef<Object> self = context.getSelf();
+        this.throttle = new BatchThrottle(setup.limits().window(), setup.clock(), () -> self.tell(Flush.INSTANCE));
+        this.commands = new CommandQueue(setup.group(), settings, packer, returnAddress, messages, throttle);
         this.moved = new MovedCommands(commands);
         this.reads = new ReadQueue(
                 setup.locator(),
@@ -150,6 +165,9 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onRouterRequest(MovedCommands.Request request) {
+        if (request instanceof MovedCommands.Undone) {
+            history.abandon();
+        }
         moved.handle(request);
         return this;
     }
@@ -471,6 +489,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         ticking = false;
         long now = now();
         commands.takeTimedOut(now).forEach(this::failTimedOut);
+        throttle.check(commands.waitingCount() > 0);
         if (commands.resendOverdue(now)) {
             scheduleTick();
         }
@@ -518,7 +537,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onRefreshMembers() {
-        leaders.search();
+        leaders.refreshMembers();
         return this;
     }
 
@@ -526,7 +545,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void scheduleTick() {
         if (!ticking && (!commands.isIdle() || !reads.isIdle())) {
             ticking = true;
-            long waitNanos = Math.max(settings.shortestWait().toNanos(), leaders.idleNanos());
+            long waitNanos = Math.max(settings.shortestWait().toNanos(), leaders.idleNanos(now()));
             timers.startSingleTimer(Tick.INSTANCE, Duration.ofNanos(waitNanos));
         }
     }

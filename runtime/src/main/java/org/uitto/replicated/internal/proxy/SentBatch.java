@@ -11,6 +11,16 @@ import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 
 /** A batch of consecutively numbered commands in flight. Not thread-safe. */
 final class SentBatch {
+    /** Receives the completion of a batch. */
+    interface Listener {
+        /**
+         * Runs when no command is pending any more.
+         *
+         * @param isCommitted whether the last command was committed on its first attempt
+         */
+        void onComplete(boolean isCommitted);
+    }
+
     private final long attempt;
     private final long term;
     private final long sentAtNanos;
@@ -20,6 +30,7 @@ final class SentBatch {
     private final @Nullable PendingCommand[] commands; // An element is null once its command is complete.
     private int pendingCount;
     private int firstUnanswered;
+    private Listener listener = isCommitted -> {};
 
     /**
      * Records a sent batch.
@@ -44,6 +55,11 @@ final class SentBatch {
         }
         this.sendCount = maxSendCount;
         this.oldestAcceptedAtNanos = sentAtNanos - oldestAgeNanos;
+    }
+
+    /** Sets the listener that is called when no command is pending any more. */
+    void whenComplete(Listener onComplete) {
+        listener = onComplete;
     }
 
     long attempt() {
@@ -81,13 +97,18 @@ final class SentBatch {
      */
     Optional<PendingCommand> take(CommandResult result) {
         boolean isOurs = result.attempt() == attempt || result.attempt() == CommandResult.ANY_ATTEMPT;
-        return isOurs ? takeNumber(result.number()) : Optional.empty();
+        boolean isCommitted = result.attempt() == CommandResult.ANY_ATTEMPT && sendCount == 1;
+        return isOurs ? takeNumber(result.number(), isCommitted) : Optional.empty();
     }
 
     /** Removes and returns the pending command with this number, regardless of the attempt. */
     Optional<PendingCommand> takeNumber(long number) {
+        return takeNumber(number, false);
+    }
+
+    private Optional<PendingCommand> takeNumber(long number, boolean isCommitted) {
         long index = number - firstNumber;
-        return index >= 0 && index < commands.length ? take((int) index) : Optional.empty();
+        return index >= 0 && index < commands.length ? take((int) index, isCommitted) : Optional.empty();
     }
 
     /** Returns the pending command with this number, if it is in this batch. */
@@ -96,13 +117,16 @@ final class SentBatch {
         return index >= 0 && index < commands.length ? Optional.ofNullable(commands[(int) index]) : Optional.empty();
     }
 
-    private Optional<PendingCommand> take(int index) {
+    private Optional<PendingCommand> take(int index, boolean isCommitted) {
         PendingCommand command = commands[index];
         if (command == null) {
             return Optional.empty();
         }
         commands[index] = null;
         pendingCount--;
+        if (pendingCount == 0) {
+            listener.onComplete(isCommitted);
+        }
         return Optional.of(command);
     }
 
@@ -118,7 +142,7 @@ final class SentBatch {
         for (int index = 0; index < commands.length; index++) {
             PendingCommand command = commands[index];
             if (command != null && chosen.test(command)) {
-                take(index).ifPresent(taken::add);
+                take(index, false).ifPresent(taken::add);
             }
         }
         return taken;

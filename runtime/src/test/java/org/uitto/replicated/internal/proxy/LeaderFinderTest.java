@@ -16,8 +16,10 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 /** Tests how often a proxy without a leader asks for one. */
 class LeaderFinderTest {
     private static final LeaderInfo NONE_YET = new LeaderInfo(1, Optional.empty(), List.of());
+    private static final long END_NANOS = Duration.ofSeconds(150).toNanos();
 
     private final TestInbox<ReplicaInput> replica = TestInbox.create();
+    private final ProxyLimits limits = new ProxyLimits(() -> 0);
     private final LeaderFinder finder = new LeaderFinder(
             new ReplicaLocator() {
                 @Override
@@ -31,7 +33,8 @@ class LeaderFinderTest {
                 }
             },
             ProxyHarness.SETTINGS,
-            TestInbox.<ProxyInput>create().getRef());
+            TestInbox.<ProxyInput>create().getRef(),
+            limits);
 
     /**
      * Returns the seconds, of the first 150, in which the finder sends a query. The replica replies until
@@ -58,11 +61,20 @@ class LeaderFinderTest {
 
     @Test
     void idlesLongerWhileSearchingWithinTheCommandTimeout() {
-        assertEquals(Duration.ofMillis(125).toNanos(), finder.idleNanos());
+        assertEquals(Duration.ofMillis(125).toNanos(), finder.idleNanos(END_NANOS));
 
         querySeconds(Integer.MAX_VALUE);
 
-        assertEquals(Duration.ofMillis(625).toNanos(), finder.idleNanos(), "with a command timeout of 20 s");
+        assertEquals(Duration.ofMillis(625).toNanos(), finder.idleNanos(END_NANOS), "with a command timeout of 20 s");
+    }
+
+    @Test
+    void retriesWaitForThoseOfOtherProxiesButTheFirstQueryDoesNot() {
+        for (int proxy = 0; proxy < 1_100; proxy++) {
+            limits.reserveQuery(0, Long.MAX_VALUE);
+        }
+
+        assertEquals(List.of(0, 5, 7, 11), querySeconds(0).subList(0, 4));
     }
 
     @Test
@@ -75,7 +87,7 @@ class LeaderFinderTest {
         querySeconds(Integer.MAX_VALUE);
 
         finder.onLeaderInfo(new LeaderInfo(2, Optional.of("x"), List.of()));
-        assertEquals(0, finder.idleNanos());
+        assertEquals(0, finder.idleNanos(END_NANOS));
 
         finder.forget();
         finder.searchIfDue(Duration.ofSeconds(150).toNanos());

@@ -70,10 +70,7 @@ final class GroupsBench implements AutoCloseable {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("groups", count);
         long startNanos = System.nanoTime();
-        cluster.startAll();
-        for (String node : cluster.nodes()) {
-            awaitAll(node, GroupsBench::hasLeader);
-        }
+        start();
         figures.put("all_have_leaders_after_s", secondsSince(startNanos));
         for (String node : cluster.nodes()) {
             awaitAll(node, replica -> replica.group().quiescent());
@@ -88,7 +85,7 @@ final class GroupsBench implements AutoCloseable {
         awaitAll(node, GroupsBench::hasLeader);
         figures.put("restart_of_a_node_s", secondsSince(restartNanos));
         int active = Math.min(ACTIVE, count);
-        upgrade(active);
+        upgrade(0, active);
         perSecond(1, IN_FLIGHT, duration); // To warm up.
         perSecond(active, IN_FLIGHT, duration);
         figures.put("in_flight", IN_FLIGHT);
@@ -100,9 +97,17 @@ final class GroupsBench implements AutoCloseable {
         return figures;
     }
 
-    /** Enables the latest protocol version in the first {@code active} groups, so that their messages share batches. */
-    private void upgrade(int active) throws InterruptedException, ExecutionException {
-        for (int i = 0; i < active; i++) {
+    /** Starts the nodes, and waits until all groups have a leader. */
+    void start() throws InterruptedException, TimeoutException {
+        cluster.startAll();
+        for (String node : cluster.nodes()) {
+            awaitAll(node, GroupsBench::hasLeader);
+        }
+    }
+
+    /** Enables the latest protocol version in {@code active} groups from {@code first} on, so that their messages share batches. */
+    void upgrade(int first, int active) throws InterruptedException, ExecutionException {
+        for (int i = first; i < first + active; i++) {
             MembershipOutcome outcome = Raft.get(client)
                     .operations()
                     .changeMembers(
@@ -155,8 +160,14 @@ final class GroupsBench implements AutoCloseable {
      */
     private long perSecond(int active, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
+        return perSecond(0, active, inFlight, duration);
+    }
+
+    /** Like {@link #perSecond(int, int, Duration)}, for the groups from {@code first} on. */
+    long perSecond(int first, int active, int inFlight, Duration duration)
+            throws InterruptedException, ExecutionException, TimeoutException {
         byte[] payload = new byte[PAYLOAD_BYTES];
-        List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(0, active)
+        List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(first, first + active)
                 .mapToObj(i -> Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME + "-" + i))
                 .toList();
         AtomicInteger next = new AtomicInteger();

@@ -1,0 +1,80 @@
+package org.uitto.laboratory.bench;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/**
+ * Compares writes to 100 groups with writes to one, before and after {@code upgrade}. All loads run on the same three
+ * nodes, in short alternating turns. Run it with the Maven profile {@code versus}.
+ */
+final class BesideOneGroup {
+    private static final int GROUPS = 100;
+    private static final Duration TURN = Duration.ofSeconds(1);
+
+    /**
+     * A load, and its rate in each measured round.
+     *
+     * @param firstGroup the groups from {@link #GROUPS} on are upgraded
+     * @param warmUpTurns the length of its turn during the warm-up; the code for many groups is compiled last
+     */
+    private record Load(int firstGroup, int groups, int inFlight, int warmUpTurns, List<Long> rates) {
+        Load(int firstGroup, int groups, int inFlight, int warmUpTurns) {
+            this(firstGroup, groups, inFlight, warmUpTurns, new ArrayList<>());
+        }
+
+        long run(GroupsBench bench, int turns) throws Exception {
+            return bench.perSecond(firstGroup, groups, inFlight, TURN.multipliedBy(turns));
+        }
+    }
+
+    private BesideOneGroup() {}
+
+    /** Arguments: rounds to warm up, of 15 s each, and rounds to measure, of 6 s each. */
+    public static void main(String[] arguments) throws Exception {
+        List<Load> loads = List.of(
+                new Load(0, 1, 256, 1),
+                new Load(GROUPS, 1, 256, 1),
+                new Load(0, GROUPS, 256, 3),
+                new Load(GROUPS, GROUPS, 256, 8),
+                new Load(0, 1, 1, 1),
+                new Load(GROUPS, 1, 1, 1));
+        try (GroupsBench bench = new GroupsBench(2 * GROUPS)) {
+            bench.start();
+            bench.upgrade(GROUPS, GROUPS);
+            for (int round = -Integer.parseInt(arguments[0]); round < Integer.parseInt(arguments[1]); round++) {
+                for (Load load : loads) {
+                    if (round < 0) {
+                        load.run(bench, load.warmUpTurns());
+                    } else {
+                        load.rates().add(load.run(bench, 1));
+                    }
+                }
+            }
+            System.out.println(
+                    "groups | in flight | version | median writes/s | ratio to one group of version 1 (quartiles)");
+            loads.forEach(load -> print(load, loads.get(load.inFlight() == 1 ? 4 : 0)));
+        }
+    }
+
+    private static void print(Load load, Load baseline) {
+        int count = load.rates().size();
+        double[] ratios = IntStream.range(0, count)
+                .mapToDouble(round ->
+                        (double) load.rates().get(round) / baseline.rates().get(round))
+                .sorted()
+                .toArray();
+        System.out.printf(
+                Locale.ROOT,
+                "%d | %d | %d | %,d | %.2f (%.2f to %.2f)%n",
+                load.groups(),
+                load.inFlight(),
+                load.firstGroup() == 0 ? 1 : 3,
+                load.rates().stream().sorted().toList().get(count / 2),
+                ratios[count / 2],
+                ratios[count / 4],
+                ratios[count * 3 / 4]);
+    }
+}

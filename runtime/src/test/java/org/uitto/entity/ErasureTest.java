@@ -207,7 +207,7 @@ class ErasureTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("long")
     void reachesEveryGroupThatHasOwnedTheEntity() throws Exception {
         start("a");
         upgrade();
@@ -238,7 +238,7 @@ class ErasureTest {
 
     /** Sends the parent the commands of a split itself, so that the handover lasts. */
     @Test
-    @Tag("thorough")
+    @Tag("long")
     void isOutstandingUntilAHandoverIsReleasedAndPurged() throws Exception {
         start("a");
         upgrade();

@@ -33,6 +33,18 @@ class CompactOffsetsTest {
     }
 
     @Test
+    void refusesToStoreOnlyAnOffsetThatIsReallyTooLong() {
+        List<EventOffset> small = Collections.nCopies(30, new EventOffset(200_000_000, 0));
+
+        Throwable refused = assertThrows(
+                IllegalArgumentException.class,
+                () -> offsets.toStorableBytes(Map.of(7, Collections.nCopies(21, LARGEST))));
+
+        assertTrue(refused.toString().contains("uitto.events.max-offset-length"), refused::toString);
+        assertEquals(Map.of(7, small), CompactOffsets.fromBytes(offsets.toStorableBytes(Map.of(7, small))));
+    }
+
+    @Test
     void keepsTheUsualTextWhileItFits() {
         assertEquals("7:5/7.2/0", offsets.toText(EventOffset.parse("7:5/7.2/0")));
     }

@@ -119,7 +119,9 @@ public final class ReplicatedActor<Command> {
                 group, factory, members, preferredNode, leaderIndex, Optional.of(Map.copyOf(byNode)));
     }
 
-    ReplicaDefinition definition() {
+    /** Returns what a node needs to start a replica. Not for users. */
+    @InternalApi
+    public ReplicaDefinition definition() {
         return new ReplicaDefinition(group, factory, members, preferredNode, leaderIndex, addresses);
     }
 }

@@ -35,16 +35,21 @@ final class GroupCountStore extends AbstractPersistentActor {
      * @return stores a layout, unless it is stored already
      */
     static Consumer<GroupLayout> start(ActorSystem<?> system, EntityTypeKey<?> key, Consumer<GroupLayout> whenRead) {
-        String persistenceId = persistenceId(system, key);
         var store = ((ExtendedActorSystem) Adapter.toClassic(system))
-                .systemActorOf(
-                        Props.create(GroupCountStore.class, () -> new GroupCountStore(persistenceId, whenRead)),
-                        "uitto-groups-of-" + key.group());
+                .systemActorOf(props(persistenceId(system, key), whenRead), "uitto-groups-of-" + key.group());
         return layout -> store.tell(layout, org.apache.pekko.actor.ActorRef.noSender());
     }
 
+    static Props props(String persistenceId, Consumer<GroupLayout> whenRead) {
+        return Props.create(GroupCountStore.class, () -> new GroupCountStore(persistenceId, whenRead));
+    }
+
     static String persistenceId(ActorSystem<?> system, EntityTypeKey<?> key) {
-        return "uitto/" + key.group() + "/groups/" + Raft.get(system).node().orElseThrow();
+        return persistenceId(key, Raft.get(system).node().map(Object::toString).orElseThrow());
+    }
+
+    static String persistenceId(EntityTypeKey<?> key, String node) {
+        return "uitto/" + key.group() + "/groups/" + node;
     }
 
     @Override

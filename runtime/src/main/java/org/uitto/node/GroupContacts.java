@@ -47,7 +47,7 @@ public final class GroupContacts {
     }
 
     /** Sets the group's current configuration. */
-    void onConfiguration(Configuration newConfiguration) {
+    public void onConfiguration(Configuration newConfiguration) {
         configuration = newConfiguration;
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.testkit.internal.support.InjectedBug;
@@ -119,15 +120,15 @@ public final class SimulationSearch {
         }
     }
 
-    private record OperatorTarget() implements Target {
+    private record UnshrunkTarget(LongFunction<RaftSimulation.Report> simulation) implements Target {
         @Override
         public RaftSimulation.Report run(long seed) {
-            return Simulations.get().runOperators(seed);
+            return simulation.apply(seed);
         }
 
         @Override
         public void check(long seed) {
-            // These runs are not shrunk: the failure lists the operator's steps.
+            // These runs are not shrunk: the failure lists the last steps.
         }
     }
 
@@ -167,7 +168,12 @@ public final class SimulationSearch {
      */
     public static Result runOperators(Plan plan, Duration every, Consumer<Result> progress)
             throws InterruptedException {
-        return new SimulationSearch(plan, new OperatorTarget()).run(every, progress);
+        return new SimulationSearch(plan, new UnshrunkTarget(Simulations.get()::runOperators)).run(every, progress);
+    }
+
+    /** Searches the split simulation, in which entity groups split while clients use them. */
+    public static Result runSplits(Plan plan, Duration every, Consumer<Result> progress) throws InterruptedException {
+        return new SimulationSearch(plan, new UnshrunkTarget(Simulations.get()::runSplits)).run(every, progress);
     }
 
     static Result run(Plan plan, InjectedBug bug, Duration every, Consumer<Result> progress)

@@ -39,6 +39,9 @@ public abstract class Simulations {
     /** Runs a seed of the simulation of backups, restores and recoveries. */
     protected abstract RaftSimulation.Report runOperators(long seed);
 
+    /** Runs a seed of the simulation of entity groups that split. */
+    protected abstract RaftSimulation.Report runSplits(long seed);
+
     /** Implements {@link ClientHistory#of}. */
     protected abstract ClientHistory clientHistory(long seed, int operations);
 

@@ -3,6 +3,7 @@ package org.uitto.testkit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorPath;
@@ -222,6 +223,12 @@ public final class World {
         SimulatedNodeIncarnation owner = running;
         long virtualNanos = owner == null ? delayNanos : owner.node().clock().toVirtual(delayNanos);
         return timed.add(nowNanos + Math.max(0, virtualNanos), task, owner);
+    }
+
+    /** Returns the node that the current step belongs to, if any. */
+    public Optional<NodeId> runningNode() {
+        return Optional.ofNullable(running)
+                .map(incarnation -> incarnation.node().id());
     }
 
     /** Returns the number of runnable tasks. */

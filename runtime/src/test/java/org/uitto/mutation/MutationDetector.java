@@ -28,13 +28,14 @@ public final class MutationDetector {
     /**
      * Runs the detector once.
      *
-     * @param arguments {@code seeds N}, {@code operator-seeds N} or {@code test CLASS}
+     * @param arguments {@code seeds N}, {@code operator-seeds N}, {@code split-seeds N} or {@code test CLASS}
      */
     public static void main(String[] arguments) throws ClassNotFoundException, InterruptedException {
         String[] words = arguments[0].split(" ", -1);
         Optional<String> noticed = switch (words[0]) {
             case "seeds" -> bySeeds(Long.parseLong(words[1]));
             case "operator-seeds" -> byOperatorSeeds(Long.parseLong(words[1]));
+            case "split-seeds" -> bySplitSeeds(Long.parseLong(words[1]));
             default -> byTest(Class.forName(words[1]));
         };
         noticed.ifPresent(what -> System.out.println(NOTICED + what));
@@ -66,6 +67,13 @@ public final class MutationDetector {
                         new SimulationSearch.Plan(1, count, unlimited, 1), unlimited, progress -> {})
                 .violation()
                 .map(found -> "operator seed " + found.seed() + ", " + summaryOf(found.failure()));
+    }
+
+    private static Optional<String> bySplitSeeds(long count) throws InterruptedException {
+        Duration unlimited = Duration.ofDays(1);
+        return SimulationSearch.runSplits(new SimulationSearch.Plan(1, count, unlimited, 1), unlimited, progress -> {})
+                .violation()
+                .map(found -> "split seed " + found.seed() + ", " + summaryOf(found.failure()));
     }
 
     private static Optional<String> byTest(Class<?> test) {

@@ -74,6 +74,16 @@ class SimulateCommandTest {
     }
 
     @Test
+    void runsASplit() throws IOException {
+        CommandRun run = CommandRun.of("simulate", "--splits", "--seed", "1", "--json");
+
+        assertEquals(0, run.exitCode(), run.err());
+        JsonNode result = JSON.readTree(run.out());
+        assertEquals("ok", result.get("verdict").asText());
+        assertTrue(result.get("faults").has("OUTCOME: DONE"), result::toString);
+    }
+
+    @Test
     void writesATraceOfTheProtocol() throws IOException {
         Path file = folder.resolve("trace.ndjson");
 
@@ -143,6 +153,8 @@ class SimulateCommandTest {
                 "--seeds 5 --minutes 1",
                 "--trace x --events 10",
                 "--operators --entities",
+                "--splits --operators",
+                "--history x --splits",
                 "--history x --operators",
                 "--trace x --entities")) {
             CommandRun run = CommandRun.of(("simulate " + options).split(" "));

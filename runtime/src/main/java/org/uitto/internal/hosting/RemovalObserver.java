@@ -13,7 +13,7 @@ import org.uitto.role.internal.RoleObserver;
  * and restarts with it when the node becomes a member again. Its data on disk is not affected. Observes one start of a
  * replica.
  */
-final class RemovalObserver implements RoleObserver {
+public final class RemovalObserver implements RoleObserver {
     /** Lets the replica finish its work first, such as replying to commands that it accepted as the leader. */
     private static final Duration RELEASE_DELAY = Duration.ofSeconds(3);
 
@@ -27,14 +27,14 @@ final class RemovalObserver implements RoleObserver {
     private volatile boolean isRestartDue;
 
     /** @param restart restarts the replica, unless this start of it has ended */
-    RemovalObserver(ActorSystem<?> system, NodeId self, Runnable restart) {
+    public RemovalObserver(ActorSystem<?> system, NodeId self, Runnable restart) {
         this.system = system;
         this.self = self;
         this.restart = restart;
     }
 
     /** Returns whether the replica must ignore its snapshot and its entries. Decided before it receives any. */
-    boolean isStateless() {
+    public boolean isStateless() {
         return isStateless;
     }
 

@@ -14,6 +14,7 @@ import org.uitto.testkit.internal.operator.OperatorSimulation;
 import org.uitto.testkit.internal.run.ClientHistoryRecorder;
 import org.uitto.testkit.internal.run.RaftRun;
 import org.uitto.testkit.internal.run.TestKitRunner;
+import org.uitto.testkit.internal.split.SplitSimulation;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.trace.ProtocolTraceRecorder;
 
@@ -37,6 +38,11 @@ public final class DefaultSimulations extends Simulations {
     @Override
     protected RaftSimulation.Report runOperators(long seed) {
         return OperatorSimulation.run(seed);
+    }
+
+    @Override
+    protected RaftSimulation.Report runSplits(long seed) {
+        return SplitSimulation.run(seed);
     }
 
     @Override

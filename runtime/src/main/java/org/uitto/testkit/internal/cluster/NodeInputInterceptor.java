@@ -9,7 +9,7 @@ import org.uitto.testkit.internal.invariants.NodeObserver;
 import org.uitto.testkit.internal.support.LogSilencer;
 
 /** Passes each input of a node to its observer, just before the node handles it. */
-final class NodeInputInterceptor extends BehaviorInterceptor<RaftInput, RaftInput> {
+public final class NodeInputInterceptor extends BehaviorInterceptor<RaftInput, RaftInput> {
     private final NodeObserver observer;
 
     private NodeInputInterceptor(NodeObserver observer) {
@@ -18,7 +18,7 @@ final class NodeInputInterceptor extends BehaviorInterceptor<RaftInput, RaftInpu
     }
 
     /** Returns {@code node} with this interceptor. */
-    static Behavior<RaftInput> watched(Behavior<RaftInput> node, NodeObserver observer) {
+    public static Behavior<RaftInput> watched(Behavior<RaftInput> node, NodeObserver observer) {
         return Behaviors.intercept(() -> new NodeInputInterceptor(observer), node);
     }
 

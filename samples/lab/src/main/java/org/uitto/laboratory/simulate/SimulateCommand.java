@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.uitto.testkit.ClientHistory;
@@ -85,6 +86,13 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " event readers keep running: no acknowledged command is lost, and no event is skipped silently.")
     private boolean operators;
 
+    @Option(
+            names = "--splits",
+            description =
+                    "Splits entity groups while clients use them, with faults and changes of members in every phase:"
+                            + " each slice has exactly one owner, and commands take effect once and in order.")
+    private boolean splits;
+
     @Option(names = "--json", description = "Prints the result as one line of JSON, without progress lines.")
     private boolean json;
 
@@ -148,10 +156,10 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private void checkRecording() {
         boolean tooFewOrMany = events < ProtocolTraceRun.MIN_EVENTS || events > ProtocolTraceRun.MAX_EVENTS;
-        if (extent != null || entities || operators || firstSeed() < 1 || tooFewOrMany || operations < 1) {
+        if (extent != null || entities || operators || splits || firstSeed() < 1 || tooFewOrMany || operations < 1) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--trace and --history need a single seed greater than 0, and cannot be combined with --entities or --operators; --events must be from "
+                    "--trace and --history need a single seed greater than 0, and cannot be combined with --entities, --operators or --splits; --events must be from "
                             + ProtocolTraceRun.MIN_EVENTS + " to " + ProtocolTraceRun.MAX_EVENTS
                             + ", and --operations more than 0.");
         }
@@ -176,23 +184,14 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int search(SimulationSearch.Plan plan) throws InterruptedException, JsonProcessingException {
         PrintWriter out = spec.commandLine().getOut();
-        SearchReport text = new SearchReport(plan, replayPrefix(), !operators);
+        SearchReport text = new SearchReport(plan, replayPrefix(), !operators && !splits);
         Consumer<SimulationSearch.Result> progress = soFar -> {
             if (!json) {
                 out.println(text.progress(soFar));
                 out.flush();
             }
         };
-        SimulationSearch.Result result = operators
-                ? SimulationSearch.runOperators(plan, PROGRESS_INTERVAL, progress)
-                : entities
-                        ? SimulationSearch.run(
-                                plan,
-                                EntitySimulation.kit(TestEntity::new),
-                                EntitySimulation.semantics(),
-                                PROGRESS_INTERVAL,
-                                progress)
-                        : SimulationSearch.run(plan, PROGRESS_INTERVAL, progress);
+        SimulationSearch.Result result = run(plan, progress);
         if (json) {
             out.println(new ObjectMapper().writeValueAsString(text.fields(result)));
         } else {
@@ -204,6 +203,23 @@ public final class SimulateCommand implements Callable<Integer> {
         return result.violation().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    private SimulationSearch.Result run(SimulationSearch.Plan plan, Consumer<SimulationSearch.Result> progress)
+            throws InterruptedException {
+        if (operators) {
+            return SimulationSearch.runOperators(plan, PROGRESS_INTERVAL, progress);
+        } else if (splits) {
+            return SimulationSearch.runSplits(plan, PROGRESS_INTERVAL, progress);
+        } else if (entities) {
+            return SimulationSearch.run(
+                    plan,
+                    EntitySimulation.kit(TestEntity::new),
+                    EntitySimulation.semantics(),
+                    PROGRESS_INTERVAL,
+                    progress);
+        }
+        return SimulationSearch.run(plan, PROGRESS_INTERVAL, progress);
+    }
+
     private void explain(Violation violation) {
         PrintWriter err = spec.commandLine().getErr();
         LinePrinter.lines(err, String.valueOf(violation.failure().getMessage()));
@@ -213,7 +229,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     /** Returns the command that replays a seed, without the seed's number. */
     private String replayPrefix() {
-        return "simulate " + (operators ? "--operators " : entities ? "--entities " : "") + "--seed ";
+        return "simulate " + (operators ? "--operators " : splits ? "--splits " : entities ? "--entities " : "")
+                + "--seed ";
     }
 
     private long firstSeed() {
@@ -221,9 +238,9 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private SimulationSearch.Plan plan() {
-        if (entities && operators) {
+        if (Stream.of(entities, operators, splits).filter(isChosen -> isChosen).count() > 1) {
             throw new ParameterException(
-                    spec.commandLine(), "--entities and --operators are separate simulations. Choose one.");
+                    spec.commandLine(), "--entities, --operators and --splits are separate simulations. Choose one.");
         }
         Extent given = extent == null ? new Extent() : extent;
         long seeds = given.seeds != null ? given.seeds : given.minutes != null ? ENDLESS : seed == null ? 1_000 : 1;

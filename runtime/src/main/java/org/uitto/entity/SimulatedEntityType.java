@@ -1,0 +1,180 @@
+package org.uitto.entity;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.annotation.InternalApi;
+import org.uitto.ReplicatedActor;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.internal.admin.SplitChecks;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReadToken;
+
+/**
+ * An entity type on one node of a simulation, in which many nodes share an actor system and so cannot use its
+ * extensions. It runs the same routing, hosting and splitting as {@link ClusterSharding}. Not for users.
+ *
+ * @param <Command> the command type of the entities
+ */
+@InternalApi
+public final class SimulatedEntityType<Command> {
+
+    /** The replacement for a node's {@link org.uitto.Raft} extension. */
+    public interface Node {
+
+        /** Returns the node's id. */
+        String name();
+
+        /** Returns the node's monotonic time. */
+        long nanoTime();
+
+        /** Returns the node's proxy for a group. */
+        ActorRef<Object> ref(String group);
+
+        /** Returns the message that makes a proxy run {@code command} as a read. */
+        Object readRequest(Consistency consistency, Object command);
+
+        /** Returns the token of the node's proxy for a group. */
+        CompletionStage<ReadToken> token(String group, Duration timeout);
+
+        /** Starts a replica. */
+        void start(ReplicatedActor<?> actor);
+
+        /** Stops a replica. */
+        void stop(String group);
+
+        /** Spawns an actor that belongs to the node. */
+        ActorRef<Object> spawn(org.apache.pekko.actor.Props props, String name);
+
+        /** Returns the node's checks of splits. */
+        SplitChecks checks();
+    }
+
+    private final Entity<Command, ?> entity;
+    private final EntityTypeRouter router;
+
+    /** Creates the client side of the type. */
+    public SimulatedEntityType(ActorSystem<?> system, Node node, Entity<Command, ?> entity) {
+        this.entity = entity;
+        this.router = new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey());
+    }
+
+    /** Starts hosting the type, like {@link ClusterSharding#init}. */
+    public void host() {
+        new HostedEntityType<>(entity, router).start(true);
+    }
+
+    /** Like {@link EntityRef#ask}. */
+    public <T> CompletionStage<T> ask(String entityId, Function<ActorRef<T>, Command> command, Duration timeout) {
+        return CompletionStageConverter.direct(AskPattern.<EntityCommand<Command>, T>ask(
+                router.host(),
+                replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
+                timeout,
+                router.node().system().scheduler()));
+    }
+
+    /** Like {@link EntityRef#read}. */
+    public <T> CompletionStage<T> read(
+            String entityId, Consistency consistency, Function<ActorRef<T>, Command> command, Duration timeout) {
+        return router.read(
+                entityId, consistency, replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)), timeout);
+    }
+
+    /** Like {@link ClusterSharding#token}. */
+    public CompletionStage<ReadToken> token(Duration timeout) {
+        return router.token(timeout);
+    }
+
+    /** Like {@link ClusterSharding#count}. */
+    public CompletionStage<Integer> count(Duration timeout) {
+        return router.count(timeout);
+    }
+
+    /** Like {@link EntitySplitting#split(EntityTypeKey, int, Duration)}. */
+    public CompletionStage<EntityGroup> split(int firstSlice, Duration timeout) {
+        return new SplitRequest(router, entity.typeKey(), layout -> firstSlice, timeout).run();
+    }
+
+    /** Returns the slices that a replica with this state accepts commands for; empty if they are not set yet. */
+    public static Optional<EntityGroup> slicesOf(EntityTypeKey<?> key, Entities state) {
+        return Optional.ofNullable(state.range()).map(range -> EntityGroup.of(key, range));
+    }
+
+    /** Returns the state of an entity in the state of a replica; empty if it has no such entity. */
+    public static Optional<Object> stateOf(EntityTypeKey<?> key, String entityId, Entities state, KryoCodec codec)
+            throws KryoSerializationException {
+        EntityRecord record = state.find(key.sliceOf(entityId), entityId);
+        return record == null ? Optional.empty() : Optional.of(record.state(codec));
+    }
+
+    private static final class NodeAdapter extends EntityNode {
+
+        private final Node node;
+
+        NodeAdapter(ActorSystem<?> system, Node node) {
+            super(system);
+            this.node = node;
+        }
+
+        @Override
+        long nanoTime() {
+            return node.nanoTime();
+        }
+
+        @Override
+        ActorRef<Object> ref(String group) {
+            return node.ref(group);
+        }
+
+        @Override
+        <T> CompletionStage<T> read(
+                String group,
+                Consistency consistency,
+                Function<ActorRef<T>, EntityCommand<?>> command,
+                Duration timeout) {
+            return CompletionStageConverter.direct(AskPattern.<Object, T>ask(
+                    ref(group),
+                    replyTo -> node.readRequest(consistency, command.apply(replyTo)),
+                    timeout,
+                    system().scheduler()));
+        }
+
+        @Override
+        CompletionStage<ReadToken> token(String group, Duration timeout) {
+            return node.token(group, timeout);
+        }
+
+        @Override
+        void start(ReplicatedActor<?> actor) {
+            node.start(actor);
+        }
+
+        @Override
+        void hideUntil(String group, CompletionStage<?> isInUse) {
+            // A simulated node reports no health.
+        }
+
+        @Override
+        void stop(String group) {
+            node.stop(group);
+        }
+
+        @Override
+        Consumer<GroupLayout> layoutStore(EntityTypeKey<?> key, Consumer<GroupLayout> onRead) {
+            return node.spawn(GroupCountStore.props(GroupCountStore.persistenceId(key, node.name()), onRead), "layout")
+                    ::tell;
+        }
+
+        @Override
+        SplitChecks checks() {
+            return node.checks();
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package org.uitto.testkit.internal.split;
+
+import java.util.BitSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.uitto.core.RoleState;
+import org.uitto.core.Transition;
+import org.uitto.entity.Entities;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityGroup;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
+import org.uitto.entity.SimulatedEntityType;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.log.internal.LogView;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.role.internal.RoleObserver;
+import org.uitto.testkit.internal.invariants.RaftInvariants;
+import org.uitto.testkit.internal.split.HashChain.State;
+
+/**
+ * One group as its committed log defines it. It reads each entry from the log of the first node that commits it, and so
+ * does not depend on the replicas that it checks.
+ */
+final class CommittedGroup {
+
+    /** The group after one of its events. */
+    private static final class Expected {
+        private final BitSet slices;
+        private final Map<String, State> entities;
+
+        /** The first state that a replica had at this point. */
+        private @Nullable Entities first;
+
+        Expected(BitSet slices, Map<String, State> entities) {
+            this.slices = slices;
+            this.entities = entities;
+        }
+    }
+
+    private final int number;
+    private final GroupId id;
+    private final Violations violations;
+    private final KryoCodec codec;
+    private final RaftInvariants raft;
+    private final CommittedState<EntityEvent, CommittedGroup> log;
+    private final BitSet slices = new BitSet(EntityTypeKey.SLICES);
+
+    /** By log index. Empty until the group has an initial state. */
+    private final NavigableMap<Long, Expected> expected = new TreeMap<>();
+
+    /** The nodes that have had a snapshot on disk. */
+    private final Set<NodeId> snapshotted = new TreeSet<>();
+
+    /** @param listener receives each event when it is committed */
+    CommittedGroup(
+            int number,
+            Configuration initial,
+            ActorSystem<?> system,
+            Violations violations,
+            BiConsumer<CommittedGroup, EntityEvent> listener) {
+        this.number = number;
+        this.id = new GroupId(GroupLayout.nameOf(HashChain.KEY, number));
+        this.violations = violations;
+        this.codec = KryoCodec.get(system);
+        this.raft = new RaftInvariants(
+                initial, violation -> violations.world().fail(new AssertionError(id + ": " + violation, violation)));
+        this.log = new CommittedState<>(
+                this,
+                (group, event) -> {
+                    listener.accept(group, event);
+                    return group;
+                },
+                new ValueCodec(system));
+    }
+
+    int number() {
+        return number;
+    }
+
+    GroupId id() {
+        return id;
+    }
+
+    RaftInvariants raft() {
+        return raft;
+    }
+
+    /** Returns the index of the last committed entry. */
+    long index() {
+        return log.index();
+    }
+
+    /** Returns the slices that the group owns. The caller may change them. */
+    BitSet slices() {
+        return slices;
+    }
+
+    /** Returns a copy of the entities after the last committed entry. */
+    Map<String, State> entities() {
+        return expected.isEmpty()
+                ? new TreeMap<>()
+                : new TreeMap<>(expected.lastEntry().getValue().entities);
+    }
+
+    /** Records that every replica must have the current slices and these entities from {@code index} on. */
+    void expect(long index, Map<String, State> entities) {
+        expected.put(index, new Expected((BitSet) slices.clone(), entities));
+    }
+
+    /** Returns whether a quorum has stored a snapshot, so that the group no longer needs its parent's handover. */
+    boolean isStateDurable() {
+        return raft.committedConfiguration().isQuorum(snapshotted);
+    }
+
+    /** Returns the observer for the next start of the Raft actor on {@code node}. */
+    RoleObserver observer(NodeId node) {
+        return new RoleObserver() {
+            @Override
+            public void onTransition(RoleState before, Transition transition, LogView view) {
+                readUpTo(transition.next().commitIndex(), view);
+                if (view.snapshot().isPresent()) {
+                    snapshotted.add(node);
+                }
+            }
+        };
+    }
+
+    private void readUpTo(long commitIndex, LogView view) {
+        try {
+            for (long index = log.index() + 1; index <= commitIndex; index++) {
+                log.apply(view.read(index, index, Long.MAX_VALUE).get(0), null);
+            }
+        } catch (CodecException e) {
+            violations.world().fail(e);
+        }
+    }
+
+    /** Checks the state that the replica on {@code node} has after the entry at {@code index}, which is at least 1. */
+    void checkReplica(NodeId node, long index, Entities state) {
+        Map.Entry<Long, Expected> entry = expected.floorEntry(index);
+        violations.require(entry != null, "A replica applied entries before its parent's cut", id, node, index);
+        if (entry == null) {
+            return;
+        }
+        Expected point = entry.getValue();
+        if (point.first == null) {
+            point.first = state;
+            violations.require(
+                    hasEntities(state, point.entities),
+                    "A replica does not have exactly the entities of its group",
+                    id,
+                    node,
+                    index,
+                    state,
+                    point.entities);
+            Optional<EntityGroup> served = SimulatedEntityType.slicesOf(HashChain.KEY, state);
+            violations.require(
+                    served.isEmpty() || slicesOf(served.get()).equals(point.slices),
+                    "A replica serves other slices than its group owns",
+                    node,
+                    index,
+                    served);
+        }
+        violations.require(state.equals(point.first), "Replicas differ at the same index", id, node, index);
+    }
+
+    private boolean hasEntities(Entities state, Map<String, State> entities) {
+        try {
+            for (Map.Entry<String, State> entity : entities.entrySet()) {
+                Optional<Object> actual = SimulatedEntityType.stateOf(HashChain.KEY, entity.getKey(), state, codec);
+                if (!actual.equals(Optional.of(entity.getValue()))) {
+                    return false;
+                }
+            }
+        } catch (KryoSerializationException e) {
+            violations.world().fail(e);
+        }
+        return state.count() == entities.size();
+    }
+
+    static BitSet slicesOf(EntityGroup group) {
+        BitSet slices = new BitSet();
+        slices.set(group.minSlice(), group.maxSlice() + 1);
+        return slices;
+    }
+
+    @Override
+    public String toString() {
+        return id + " at " + raft.committedConfiguration();
+    }
+}

@@ -1,0 +1,47 @@
+package org.uitto.testkit.internal.split;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Splits keep the invariants under faults. A run throws at its first violation. */
+class SplitSimulationTest {
+
+    private static final int SHORT_SEEDS = 4;
+
+    /** Returns the faults and the outcomes of splits that the seeds have had. */
+    private static Set<String> run(long firstSeed, long lastSeed) {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
+            seen.addAll(SplitSimulation.run(seed).faults().keySet());
+        }
+        return seen;
+    }
+
+    @Test
+    void theFirstSeedsKeepTheInvariants() {
+        assertTrue(run(1, SHORT_SEEDS).contains("OUTCOME: DONE"));
+    }
+
+    @Test
+    void aSeedRunsTheSameEachTime() {
+        assertEquals(SplitSimulation.run(1).traceHash(), SplitSimulation.run(1).traceHash());
+    }
+
+    @Tag("long")
+    @Test
+    void everyFaultInEveryStageKeepsTheInvariants() {
+        Set<String> seen = run(SHORT_SEEDS + 1, 400);
+
+        for (Stage stage : Stage.values()) {
+            for (SplitFaults.Kind kind : SplitFaults.Kind.values()) {
+                assertTrue(seen.contains(stage + ": " + kind), () -> "No " + kind + " in " + stage);
+            }
+        }
+        assertTrue(seen.contains("OUTCOME: CANCELLED"));
+    }
+}

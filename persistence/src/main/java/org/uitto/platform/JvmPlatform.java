@@ -30,7 +30,8 @@ enum JvmPlatform implements Platform {
 
     @Override
     public Optional<Heap> heap() {
-        return Optional.of(JvmHeap.INSTANCE);
+        // A runtime image that was built with jlink may lack the module.
+        return ModuleLayer.boot().findModule("jdk.management").map(module -> JvmHeap.INSTANCE);
     }
 
     @Override

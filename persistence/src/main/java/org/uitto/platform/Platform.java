@@ -28,7 +28,7 @@ public interface Platform {
     /** Returns the time of day in milliseconds since 1970. */
     long currentTimeMillis();
 
-    /** Returns the heap of the process; empty in a simulation. */
+    /** Returns the heap of the process; empty in a simulation, or if it cannot be measured. */
     default Optional<Heap> heap() {
         return Optional.empty();
     }

@@ -45,6 +45,7 @@ public final class HeapMonitor implements Extension {
     private volatile boolean hasDataChanged;
     private volatile boolean isFull;
     private volatile boolean isCritical;
+    private volatile boolean isMeasuring;
     private boolean isStarted;
 
     private HeapMonitor(ActorSystem<?> system) {
@@ -122,7 +123,10 @@ public final class HeapMonitor implements Extension {
         listeners.add(listener);
         if (!isStarted && limit != null) {
             isStarted = true;
-            scheduleSample(limit);
+            HeapLimit own = limit;
+            system.scheduler()
+                    .scheduleWithFixedDelay(
+                            SAMPLE_INTERVAL, SAMPLE_INTERVAL, () -> sample(own), system.executionContext());
         }
     }
 
@@ -137,16 +141,11 @@ public final class HeapMonitor implements Extension {
         }
     }
 
-    private void scheduleSample(HeapLimit own) {
-        try {
-            system.scheduler().scheduleOnce(SAMPLE_INTERVAL, () -> sample(own), system.executionContext());
-        } catch (IllegalStateException e) {
-            LOG.debug("Stopped monitoring the heap, because the actor system is terminating", e);
-        }
-    }
-
     private void sample(HeapLimit own) {
-        if (own.sample(hasDataChanged)) {
+        if (isMeasuring) {
+            return;
+        } else if (own.sample(hasDataChanged)) {
+            isMeasuring = true;
             system.dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> measure(own));
         } else {
             publish(own);
@@ -162,8 +161,9 @@ public final class HeapMonitor implements Extension {
                     own.measure();
                 }
             }
-        } finally {
             publish(own);
+        } finally {
+            isMeasuring = false;
         }
     }
 
@@ -191,7 +191,6 @@ public final class HeapMonitor implements Extension {
         if (hasChanged) {
             listeners.forEach(Runnable::run);
         }
-        scheduleSample(own);
     }
 
     /**

@@ -70,17 +70,18 @@ final class ImportTarget {
      */
     CompletionStage<ImportAnswer> ask(
             String entityId, Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
-        return withRetries(
-                system,
-                () -> layout().thenCompose(layout -> {
-                    String owner = GroupLayout.nameOf(key, layout.ownerOf(key.sliceOf(entityId)));
-                    ActorRef<Object> group = Raft.get(system).ref(Object.class, owner);
-                    return CompletionStageConverter.of(
+        // The first attempt throws for an invalid id, which must not be retried. The layout is cached by now.
+        return layout().thenCompose(layout -> {
+            String owner = GroupLayout.nameOf(key, layout.ownerOf(key.sliceOf(entityId)));
+            ActorRef<Object> group = Raft.get(system).ref(Object.class, owner);
+            return withRetries(
+                    system,
+                    () -> CompletionStageConverter.of(
                             system,
                             AskPattern.<Object, ImportAnswer>ask(
-                                    group, command::apply, timeout(system), system.scheduler()));
-                }),
-                System.nanoTime());
+                                    group, command::apply, timeout(system), system.scheduler())),
+                    System.nanoTime());
+        });
     }
 
     /** Deletes an entity and its import position. */

@@ -34,6 +34,7 @@ import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.erasure.ErasingHost;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
@@ -232,6 +233,7 @@ class ArchitectureTest {
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
                             CommandRouter.class,
+                            HeapMonitor.class,
                             SlicesMovedException.class,
                             CommandTracer.class))));
 

@@ -186,9 +186,17 @@
           </sourceFileIncludes>
           <sourceFileExcludes>
             <exclude>org/uitto/backup/BackupCluster.java</exclude>
+            <exclude>org/uitto/entity/BackupLayoutReader.java</exclude>
+            <exclude>org/uitto/entity/BehaviorUnwrapper.java</exclude>
+            <exclude>org/uitto/entity/EntityIdSource.java</exclude>
+            <exclude>org/uitto/entity/EntityTypeInfo.java</exclude>
+            <exclude>org/uitto/entity/SimulatedEntityType.java</exclude>
+            <exclude>org/uitto/events/CompactOffsets.java</exclude>
+            <exclude>org/uitto/events/OffsetLengthCheck.java</exclude>
             <exclude>org/uitto/replicated/ImplementationLoader.java</exclude>
             <exclude>org/uitto/replicated/Inside.java</exclude>
             <exclude>org/uitto/replicated/NumberedEvent.java</exclude>
+            <exclude>org/uitto/replicated/ProtocolVersionAware.java</exclude>
             <exclude>org/uitto/replicated/Proxy*.java</exclude>
             <exclude>org/uitto/replicated/ReplicaInput.java</exclude>
             <exclude>org/uitto/replicated/ReplicatedRegistrar.java</exclude>

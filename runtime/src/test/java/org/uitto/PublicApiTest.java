@@ -42,7 +42,7 @@ import org.w3c.dom.NodeList;
 class PublicApiTest {
     private static final Path API_LIST = Path.of("src/test/resources/org/uitto/users-side.txt");
 
-    /** The entry points of the public API. A name that ends with a dot is a package. */
+    /** The entry points of the public API. A name that ends with a dot is a package, without its internal types. */
     private static final List<String> ENTRY_POINTS = List.of(
             "org.uitto.Raft",
             "org.uitto.ReplicatedActor",
@@ -57,10 +57,13 @@ class PublicApiTest {
             "org.uitto.replicated.Rehearsal",
             "org.uitto.replicated.Immutable",
             "org.uitto.replicated.LineageAware",
+            "org.uitto.replicated.MemoryLimitAware",
+            "org.uitto.replicated.MemoryLimitExempt",
             "org.uitto.backup.BackupChain",
             "org.uitto.backup.Restore",
             "org.uitto.backup.UnusableBackupException",
             "org.uitto.entity.",
+            "org.uitto.entity.ImportedState",
             "org.uitto.events.",
             "org.uitto.projection.",
             "org.uitto.query.ReplicatedOffset",
@@ -160,8 +163,13 @@ class PublicApiTest {
 
     private static boolean matchesEntryPoint(String entryPoint, JavaClass type) {
         return entryPoint.endsWith(".")
-                ? type.getName().startsWith(entryPoint)
+                ? type.getName().startsWith(entryPoint) && !isInternal(type)
                 : type.getName().equals(entryPoint);
+    }
+
+    private static boolean isInternal(JavaClass type) {
+        return type.isAnnotatedWith(InternalApi.class)
+                || type.getEnclosingClass().filter(PublicApiTest::isInternal).isPresent();
     }
 
     private static boolean isVisible(Set<JavaModifier> modifiers) {

@@ -1,11 +1,13 @@
 package org.uitto.replicated;
 
 import java.util.function.IntSupplier;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Implemented by a {@link ReplicatedBehavior} that ships with Uitto and introduces a format of events or states together with one of
  * Uitto's protocol versions. It must not use that format before the group has agreed on the version, which {@code upgrade} does.
  */
+@InternalApi
 public interface ProtocolVersionAware {
     /** Returns the version that the group starts with if it does not exist yet. An existing group keeps its version. */
     default int initialProtocolVersion() {

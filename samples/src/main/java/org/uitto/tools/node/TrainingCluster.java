@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
@@ -77,24 +78,24 @@ final class TrainingCluster implements AutoCloseable {
 
     private static CompletionStage<AppendLog.Total> append(
             ActorSystem<?> client, ActorRef<AppendLog.Command> ledger, byte[] payload) {
-        return AskPattern.ask(
-                ledger, replyTo -> new AppendLog.Append(payload, replyTo), REPLY_TIMEOUT, client.scheduler());
+        return CompletionStageConverter.direct(AskPattern.ask(
+                ledger, replyTo -> new AppendLog.Append(payload, replyTo), REPLY_TIMEOUT, client.scheduler()));
     }
 
     private static CompletionStage<Counter.Value> addOrGet(ActorSystem<?> client, ActorRef<Counter.Command> counter) {
         boolean isWrite = ThreadLocalRandom.current().nextBoolean();
-        return AskPattern.ask(
+        return CompletionStageConverter.direct(AskPattern.ask(
                 counter,
                 replyTo -> isWrite ? new Counter.Add(1, replyTo) : new Counter.Get(replyTo),
                 REPLY_TIMEOUT,
-                client.scheduler());
+                client.scheduler()));
     }
 
     private static CompletionStage<Long> writeToEntity(ActorSystem<?> client, byte[] payload) {
-        return ClusterSharding.get(client)
+        return CompletionStageConverter.direct(ClusterSharding.get(client)
                 .entityRefFor(
                         TextEntity.KEY, "entity-" + ThreadLocalRandom.current().nextInt(ENTITY_COUNT))
-                .ask(replyTo -> new TextEntity.Write(payload, replyTo), REPLY_TIMEOUT);
+                .ask(replyTo -> new TextEntity.Write(payload, replyTo), REPLY_TIMEOUT));
     }
 
     /** Sends {@code request} in each phase, and returns the number of commands. */

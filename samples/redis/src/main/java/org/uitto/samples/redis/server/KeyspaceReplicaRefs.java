@@ -108,7 +108,8 @@ final class KeyspaceReplicaRefs {
                         Consistency.linearizable(),
                         replyTo -> new ReplicatedRedis.Execute("", List.of(), replyTo),
                         REQUEST_TIMEOUT);
-        CompletionStage<?> unused = read.whenComplete((answers, failure) -> server.execute(task));
+        CompletionStage<?> unused =
+                CompletionStageConverter.direct(read).whenComplete((answers, failure) -> server.execute(task));
     }
 
     private CompletionStage<Answers> ask(int group, String from, List<Request> requests) {

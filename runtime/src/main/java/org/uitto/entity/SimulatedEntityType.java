@@ -107,6 +107,11 @@ public final class SimulatedEntityType<Command> {
         return Optional.ofNullable(state.range()).map(range -> EntityGroup.of(key, range));
     }
 
+    /** Returns whether the state of a replica schedules a timer for an entity. */
+    public static boolean hasTimer(String entityId, Entities state) {
+        return state.timers().anyMatch(timer -> timer.entityId().equals(entityId));
+    }
+
     /** Returns the state of an entity in the state of a replica; empty if it has no such entity. */
     public static Optional<Object> stateOf(EntityTypeKey<?> key, String entityId, Entities state, KryoCodec codec)
             throws KryoSerializationException {

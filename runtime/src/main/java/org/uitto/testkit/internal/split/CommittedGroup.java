@@ -161,7 +161,7 @@ final class CommittedGroup {
             point.first = state;
             violations.require(
                     hasEntities(state, point.entities),
-                    "A replica does not have exactly the entities of its group",
+                    "A replica does not have exactly the entities and timers of its group",
                     id,
                     node,
                     index,
@@ -182,7 +182,9 @@ final class CommittedGroup {
         try {
             for (Map.Entry<String, State> entity : entities.entrySet()) {
                 Optional<Object> actual = SimulatedEntityType.stateOf(HashChain.KEY, entity.getKey(), state, codec);
-                if (!actual.equals(Optional.of(entity.getValue()))) {
+                boolean needsTimer = !entity.getValue().deadlines().isEmpty();
+                if (!actual.equals(Optional.of(entity.getValue()))
+                        || SimulatedEntityType.hasTimer(entity.getKey(), state) != needsTimer) {
                     return false;
                 }
             }

@@ -9,6 +9,7 @@ import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.proxy.Proxy;
+import org.uitto.replicated.internal.proxy.ProxyLimits;
 import org.uitto.replicated.internal.proxy.ReplicaLocator;
 
 /** The proxies of one process, which reach the replicas over the simulated network. */
@@ -16,11 +17,13 @@ final class SimulatedProxies {
 
     private final SplitCluster cluster;
     private final SimulatedProcess process;
+    private final ProxyLimits limits;
     private final Map<GroupId, ActorRef<Object>> proxies = new HashMap<>();
 
     SimulatedProxies(SplitCluster cluster, SimulatedProcess process) {
         this.cluster = cluster;
         this.process = process;
+        this.limits = new ProxyLimits(process.clock());
     }
 
     /** Returns the proxy for {@code group}, which is created on first use. */
@@ -33,7 +36,8 @@ final class SimulatedProxies {
                                 new Locator(group),
                                 cluster.setup().proxy(),
                                 process.clock(),
-                                proxy -> process.remoteRef(process.id() + ProxyAddress.READS_LINEAGE, proxy::tell))),
+                                proxy -> process.remoteRef(process.id() + ProxyAddress.READS_LINEAGE, proxy::tell),
+                                limits)),
                         "proxy-" + group));
     }
 

@@ -166,7 +166,7 @@ final class SplitClients {
 
     private void append(EntityProcess sender, String entityId) {
         int id = histories.onSend(sender.process().toString(), entityId);
-        long deadline = random.chance(0.15) ? sender.process().millis() + random.between(1, 1_500) : 0;
+        long deadline = random.chance(0.2) ? sender.process().millis() + random.between(1, 2_000) : 0;
         long sentNanos = world.nowNanos();
         boolean isTimed = isRunning && mustSucceed;
         CompletionStage<Version> reply =

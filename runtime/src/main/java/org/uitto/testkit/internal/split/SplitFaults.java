@@ -70,7 +70,7 @@ final class SplitFaults {
     private NetworkConditions usualConditions = GOOD_CONDITIONS;
     private boolean isActive;
 
-    /** Draws the kinds of faults of this run. Each is absent from half of the runs, because one fault can mask another. */
+    /** Draws the kinds of faults of this run. Each is absent from many runs, because one fault can mask another. */
     SplitFaults(SplitCluster cluster) {
         this.world = cluster.world();
         this.cluster = cluster;
@@ -78,6 +78,12 @@ final class SplitFaults {
         this.machines = cluster.setup().machines();
         this.random = world.random("faults");
         Stream.of(Kind.values()).filter(kind -> random.chance(0.5)).forEach(kinds::add);
+        if (machines.size()
+                > cluster.setup().members().size()) { // Only such runs can replace members, so they do it more often.
+            Stream.of(Kind.MEMBERS_OF_FIRST_GROUP, Kind.MEMBERS_OF_PARENT, Kind.MEMBERS_OF_NEW_GROUP)
+                    .filter(kind -> random.chance(0.6))
+                    .forEach(kinds::add);
+        }
         this.chancePerStage = random.between(20, 70) / 100.0;
         this.losesDisk = pick(machines);
     }

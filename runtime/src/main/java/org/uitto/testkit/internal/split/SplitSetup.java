@@ -38,7 +38,7 @@ record SplitSetup(
     static SplitSetup drawn(SeededRandom random) {
         boolean hasFaults = random.chance(0.9);
         int memberCount = random.chance(0.88) ? 3 : random.chance(0.5) ? 1 : 5;
-        int spareCount = random.chance(0.4) ? 0 : memberCount == 5 ? 1 : (int) random.between(1, 3);
+        int spareCount = random.chance(0.35) ? 0 : memberCount == 5 ? 1 : (int) random.between(1, 3);
         RaftSettings raft = new RaftSettings(
                         Duration.ofMillis(150),
                         Duration.ofMillis(500),

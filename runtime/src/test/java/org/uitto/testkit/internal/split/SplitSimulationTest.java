@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Splits keep the invariants under faults. A run throws at its first violation. */
 class SplitSimulationTest {
 
-    private static final int SHORT_SEEDS = 4;
+    private static final int SHORT_SEEDS = 3;
 
     /** Returns the faults and the outcomes of splits that the seeds have had. */
     private static Set<String> run(long firstSeed, long lastSeed) {
@@ -35,7 +35,7 @@ class SplitSimulationTest {
     @Tag("long")
     @Test
     void everyFaultInEveryStageKeepsTheInvariants() {
-        Set<String> seen = run(SHORT_SEEDS + 1, 400);
+        Set<String> seen = run(SHORT_SEEDS + 1, 250);
 
         for (Stage stage : Stage.values()) {
             for (SplitFaults.Kind kind : SplitFaults.Kind.values()) {

@@ -107,7 +107,7 @@ final class BackupJob {
             }
         }
         for (Map.Entry<String, List<GroupId>> type : byEntityType.entrySet()) {
-            failed.putAll(new EntityTypeCopier(backupCluster, type.getKey())
+            failed.putAll(new EntityTypeCopier(type.getKey(), () -> backupCluster.layoutOf(type.getKey()))
                     .copy(
                             writer,
                             type.getValue(),

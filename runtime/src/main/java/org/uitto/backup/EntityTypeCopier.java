@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.uitto.backup.EntityLayoutReader.Layout;
@@ -33,11 +35,11 @@ final class EntityTypeCopier {
         Optional<String> copy(GroupId group, boolean needsSnapshot) throws IOException;
     }
 
-    private final BackupCluster cluster;
+    private final Supplier<CompletionStage<Layout>> layouts;
     private final String type;
 
-    EntityTypeCopier(BackupCluster cluster, String type) {
-        this.cluster = cluster;
+    EntityTypeCopier(String type, Supplier<CompletionStage<Layout>> layouts) {
+        this.layouts = layouts;
         this.type = type;
     }
 
@@ -113,7 +115,7 @@ final class EntityTypeCopier {
 
     private Layout layout() throws UnusableBackupException {
         try {
-            return cluster.layoutOf(type).toCompletableFuture().join();
+            return layouts.get().toCompletableFuture().join();
         } catch (CompletionException e) {
             throw new UnusableBackupException(
                     "The first group of entity type " + type + " did not report which groups the type has: "

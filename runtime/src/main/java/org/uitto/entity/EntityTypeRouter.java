@@ -106,15 +106,26 @@ final class EntityTypeRouter {
     }
 
     private void adopt(GroupLayout next) {
-        Objects.requireNonNull(layout)
-                .undoneIn(next)
+        GroupLayout previous = Objects.requireNonNull(layout);
+        previous.undoneIn(next)
                 .forEach(split -> CommandRouter.onUndone(node.ref(GroupLayout.nameOf(key, split.number()))));
         layout = next;
         router.reroute(proxies(next));
+        next.pending()
+                .filter(split -> next.ownerNumberBound() > previous.ownerNumberBound())
+                .ifPresent(this::connect);
         if (!next.splits().isEmpty() && !isChecking) {
             isChecking = true;
             node.schedule(CHECK_INTERVAL, this::check);
         }
+    }
+
+    /** Makes the new group's proxy find the leader and open its session while the parent's proxy drains, which shortens the pause. */
+    private void connect(Split split) {
+        var unused = node.<Integer>ask(
+                GroupLayout.nameOf(key, split.number()),
+                replyTo -> new SplitCommand.CountSlices<>(split.endSlice(), replyTo),
+                CHECK_INTERVAL);
     }
 
     /** Returns the proxy for each slice. */

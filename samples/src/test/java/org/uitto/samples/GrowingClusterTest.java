@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,7 +54,10 @@ class GrowingClusterTest {
     private static final int ACCOUNTS = Integer.getInteger("uitto.accounts", 9_000);
     private static final long EACH = 1_000_000;
     private static final List<String> JOINING = List.of("d", "e", "f", "g", "h", "i");
-    private static final Duration PROBE_INTERVAL = Duration.ofMillis(2);
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(10);
+
+    /** Keeps a machine of two cores below saturation, where every round trip would take as long as the pause to be measured. */
+    private static final Duration TRANSFER_PAUSE = Duration.ofMillis(40);
 
     /** The slices before this one stay in the first group. */
     private static final int FIRST_MOVED_SLICE = 114;
@@ -75,6 +81,7 @@ class GrowingClusterTest {
 
     /** Retries while nodes are starting, or a leader changes on a busy machine. Bounded by the test's timeout. */
     private static CommandRun runUntilDone(LocalCluster cluster, String command) {
+        System.out.println(LocalTime.now(ZoneOffset.UTC) + " " + command);
         CommandRun run = run(cluster, command);
         while (run.exitCode() != 0) {
             System.out.println(run);
@@ -101,7 +108,7 @@ class GrowingClusterTest {
     private <T> void askAll(ActorSystem<?> client, IntFunction<CompletionStage<T>> request, Consumer<T> onReply) {
         AtomicInteger next = new AtomicInteger();
         var load = load(client, () -> request.apply(next.getAndIncrement()), onReply);
-        load.start(Math.min(1_000, ACCOUNTS), ACCOUNTS);
+        load.start(Math.min(4_000, ACCOUNTS), ACCOUNTS);
         load.drained().join();
     }
 
@@ -152,7 +159,7 @@ class GrowingClusterTest {
 
     @Test
     void threeNodesWithOneGroupBecomeNineNodesWithNineGroups() throws Exception {
-        var options = new LocalCluster.Options("", List.of("-Xmx2g")).withJoining(JOINING);
+        var options = new LocalCluster.Options("", List.of("-Xms1g", "-Xmx2g", "-Xmn64m")).withJoining(JOINING);
         try (LocalCluster cluster = LocalCluster.create(SampleActor.ACCOUNTS, options)) {
             cluster.startAll();
             ActorSystem<Void> client = LongTimeoutClient.of(cluster);
@@ -174,9 +181,14 @@ class GrowingClusterTest {
         LongAdder transferCount = new LongAdder();
         var transfers = load(
                 client,
-                () -> teller.transfer("account-" + anyAccount(), "account-" + anyAccount(), 1 + anyAccount() % 10),
+                () -> Patterns.after(
+                        TRANSFER_PAUSE,
+                        client,
+                        () -> teller.transfer(
+                                "account-" + anyAccount(), "account-" + anyAccount(), 1 + anyAccount() % 10)),
                 done -> transferCount.increment());
-        transfers.start(4);
+        transfers.start(2);
+        runUntilDone(cluster, "split Account --into 9");
         print(
                 "Before",
                 probe(client, () -> LockSupport.parkNanos(Duration.ofSeconds(3).toNanos())));
@@ -186,8 +198,8 @@ class GrowingClusterTest {
             assertEquals(0, split.exitCode(), split::toString);
         }));
         StringBuilder balance = new StringBuilder("balance --yes");
-        for (String node : JOINING) { // One at a time, so that the members keep enough CPU time.
-            cluster.start(node);
+        JOINING.forEach(cluster::start);
+        for (String node : JOINING) {
             while (groupCount(cluster, client, node) < 9) {
                 Thread.sleep(200);
             }

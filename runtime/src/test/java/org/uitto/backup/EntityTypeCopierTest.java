@@ -1,0 +1,92 @@
+package org.uitto.backup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.backup.EntityLayoutReader.Layout;
+import org.uitto.log.GroupId;
+import org.uitto.log.LogPosition;
+
+class EntityTypeCopierTest {
+    private static final String FIRST = "entities-T";
+    private static final String SECOND = "entities2-T";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<String> copies = new ArrayList<>();
+    private int groupsInFile;
+
+    private static Layout split(String phase) {
+        return new Layout(List.of(FIRST, SECOND), Set.of(), Set.of(SECOND), phase, phase.equals("CUTTING"));
+    }
+
+    /** Copies a type whose successive queries return {@code layouts}. */
+    private Map<String, String> copy(IntFunction<Layout> layouts, Set<String> unavailable, String... requested)
+            throws IOException {
+        AtomicInteger queries = new AtomicInteger();
+        BackupLabel label = new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty());
+        try (BackupWriter writer = BackupWriter.create(folder.resolve("backup"), label)) {
+            Map<String, String> failed = new EntityTypeCopier(
+                            "T", () -> completedFuture(layouts.apply(queries.getAndIncrement())))
+                    .copy(writer, List.of(requested).stream().map(GroupId::new).toList(), (group, needsSnapshot) -> {
+                        if (unavailable.contains(group.value())) {
+                            return Optional.of(group + " has no leader.");
+                        }
+                        copies.add(group.value() + (needsSnapshot ? " with snapshot" : ""));
+                        writer.endGroup(LogPosition.ZERO);
+                        return Optional.empty();
+                    });
+            groupsInFile = writer.mark().groups();
+            return failed;
+        }
+    }
+
+    @Test
+    void aSplitDuringTheCopyRestartsItOnceTheSlicesHaveMoved() throws IOException {
+        List<Layout> layouts = List.of(Layout.UNSPLIT, split("CUTTING"), split("CUTTING"), split("CUT"), split("CUT"));
+
+        assertEquals(Map.of(), copy(layouts::get, Set.of(), FIRST));
+
+        assertEquals(List.of(FIRST, FIRST, SECOND + " with snapshot"), copies);
+        assertEquals(2, groupsInFile);
+    }
+
+    @Test
+    void aTypeThatKeepsChangingIsLeftOut() throws IOException {
+        Map<String, String> failed = copy(query -> split(query % 2 == 0 ? "CUT" : ""), Set.of(), FIRST);
+
+        assertEquals(Set.of(FIRST, SECOND), failed.keySet());
+        assertTrue(failed.toString().contains("was split while it was being copied"), failed::toString);
+        assertEquals(0, groupsInFile);
+    }
+
+    @Test
+    void aSplitTypeIsLeftOutIfOneGroupIsUnavailable() throws IOException {
+        assertEquals(
+                Set.of(FIRST, SECOND),
+                copy(query -> split(""), Set.of(SECOND), FIRST, SECOND).keySet());
+        assertEquals(0, groupsInFile);
+    }
+
+    @Test
+    void theGroupsOfAnUnsplitTypeAreIndependent() throws IOException {
+        assertEquals(
+                Set.of(SECOND),
+                copy(query -> Layout.UNSPLIT, Set.of(SECOND), FIRST, SECOND).keySet());
+        assertEquals(1, groupsInFile);
+    }
+}

@@ -108,11 +108,17 @@ final class BalancePlanBuilder {
     }
 
     BalancePlan plan() {
+        return plan(Set.of());
+    }
+
+    /** @param formerMembers nodes whose names are valid, even if they have no replica and do not reply */
+    BalancePlan plan(Set<NodeId> formerMembers) {
         SortedSet<NodeId> staying = new TreeSet<>(members);
         staying.addAll(goal.coming().keySet());
         staying.removeAll(goal.leaving());
         Set<NodeId> known = new TreeSet<>(members);
         learners.values().forEach(known::addAll);
+        known.addAll(formerMembers);
         Optional<String> problem =
                 new GoalValidator(goal, replies, replicas.keySet()).firstProblem(known, addresses.keySet(), staying);
         if (problem.isPresent()) {

@@ -69,18 +69,24 @@ public final class Balancing {
      * @param timeout the timeout for each node's reply
      */
     public CompletionStage<BalancePlan> plan(BalanceGoal goal, Duration timeout) {
-        return CompletableFuture.supplyAsync(() -> computePlan(goal, timeout), executor);
+        return CompletableFuture.supplyAsync(() -> computePlan(goal, Set.of(), timeout), executor);
     }
 
-    private BalancePlan computePlan(BalanceGoal goal, Duration timeout) {
+    /** Internal API: like {@link #plan}, for a goal that was valid before. A lost node that has been drained since is no obstacle. */
+    @InternalApi
+    public CompletionStage<BalancePlan> planAgain(BalanceGoal goal, Duration timeout) {
+        return CompletableFuture.supplyAsync(() -> computePlan(goal, goal.leaving(), timeout), executor);
+    }
+
+    private BalancePlan computePlan(BalanceGoal goal, Set<NodeId> formerMembers, Duration timeout) {
         ReplicaStatusCollector query = new ReplicaStatusCollector(access, goal, timeout);
-        return new BalancePlanBuilder(goal, query.run(), query.unresponsiveGroups()).plan();
+        return new BalancePlanBuilder(goal, query.run(), query.unresponsiveGroups()).plan(formerMembers);
     }
 
     /**
      * Executes one move. This may take long, because the new members receive the log or a snapshot. The move is refused
-     * if the group's voters have changed since it was planned, so execute moves one at a time and plan again before
-     * each.
+     * if the group's voters have changed since it was planned, so execute moves one at a time, and plan again when one
+     * does not complete or the plan has become old.
      *
      * @param timeout how long to wait for completion; the group completes a change that has started by then on its own
      */

@@ -95,7 +95,9 @@ final class LeaderPlanner {
     }
 
     private boolean tryBalanceStep() {
+        int fewest = counts.values().stream().min(Integer::compare).orElse(0);
         return counts.keySet().stream()
+                .filter(node -> count(node) - fewest >= 2)
                 .sorted(Comparator.<NodeId, Integer>comparing(node -> -count(node))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList()

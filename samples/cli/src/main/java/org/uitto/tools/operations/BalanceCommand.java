@@ -13,6 +13,7 @@ import org.uitto.Raft;
 import org.uitto.balance.BalanceGoal;
 import org.uitto.balance.BalancePlan;
 import org.uitto.balance.BalancePlan.Move;
+import org.uitto.balance.BalanceRun;
 import org.uitto.balance.Balancing;
 import org.uitto.balance.MoveOutcome;
 import org.uitto.log.GroupId;
@@ -150,26 +151,18 @@ public final class BalanceCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /**
-     * Plans again after each move, because another operator may have moved something, or a new group may have started.
-     */
     private int execute(Balancing balancing, BalanceGoal goal, BalancePlan first, String releasedNodesText) {
-        BalancePlan plan = first;
-        Set<String> attempted = new HashSet<>();
-        while (true) {
-            List<Move> remaining = plan.moves().stream()
-                    .filter(move -> !attempted.contains(move.group()))
-                    .toList();
-            if (remaining.isEmpty()) {
-                break;
-            }
-            Move move = remaining.get(0);
-            int count = attempted.size() + remaining.size();
-            attempted.add(move.group());
-            format.printText(out(), attempted.size() + " of " + count + ": " + describe(move) + ".");
-            execute(balancing, move);
-            plan = plan(balancing, goal);
-        }
+        BalancePlan plan = BalanceRun.execute(
+                first,
+                () -> balancing
+                        .planAgain(goal, cluster.timeout())
+                        .toCompletableFuture()
+                        .join(),
+                (move, number, count) -> {
+                    format.printText(out(), number + " of " + count + ": " + describe(move) + ".");
+                    return execute(balancing, move);
+                },
+                System::nanoTime);
         Stream.concat(plan.obstacle().stream(), plan.remarks().stream())
                 .filter(warning -> !first.remarks().contains(warning))
                 .forEach(this::printError);
@@ -189,7 +182,7 @@ public final class BalanceCommand implements Callable<Integer> {
         return ExitCode.FAILED;
     }
 
-    private void execute(Balancing balancing, Move move) {
+    private MoveOutcome execute(Balancing balancing, Move move) {
         MoveOutcome outcome = balancing
                 .carryOut(move, cluster.seconds("--wait", waitSeconds))
                 .toCompletableFuture()
@@ -205,6 +198,7 @@ public final class BalanceCommand implements Callable<Integer> {
                         + outcome.reason() + " See \"members list " + move.group() + "\".");
             case REFUSED -> printError(move.group() + ": refused, and nothing has changed. " + outcome.reason());
         }
+        return outcome;
     }
 
     /** Returns what to print once the leaving nodes have left all groups. They are asked now, while the groups know their addresses. */

@@ -4,17 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.uitto.log.GroupId;
-import org.uitto.replicated.ReplicaStatus;
+import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -69,23 +68,48 @@ public final class LeaderSearch {
                 .toList();
     }
 
+    /** Returns the replies, in the order of {@code asked}, once all have arrived or timed out, or the rest do not matter. */
     private CompletionStage<List<Leader>> ask(GroupId group, Collection<String> asked, Duration timeout) {
-        Map<String, CompletableFuture<Optional<GroupStatus>>> replies = new LinkedHashMap<>();
-        for (String contact : asked) {
-            replies.put(
-                    contact,
-                    adminClient
-                            .status(group, contact, false, timeout)
-                            .handle((status, failure) ->
-                                    Optional.ofNullable(status).map(ReplicaStatus::group))
-                            .toCompletableFuture());
+        List<CompletableFuture<Optional<Leader>>> requests = asked.stream()
+                .map(contact -> adminClient
+                        .status(group, contact, false, timeout)
+                        .handle((status, failure) ->
+                                Optional.ofNullable(status).map(reply -> new Leader(contact, reply.group())))
+                        .toCompletableFuture())
+                .toList();
+        CompletableFuture<List<Leader>> result = new CompletableFuture<>();
+        Runnable check = () -> {
+            boolean isComplete = requests.stream().allMatch(CompletableFuture::isDone);
+            List<Leader> replies = requests.stream()
+                    .flatMap(request -> request.getNow(Optional.empty()).stream())
+                    .toList();
+            if (isComplete || isConclusive(replies.stream().map(Leader::status).toList(), timeout)) {
+                result.complete(replies);
+            }
+        };
+        for (CompletionStage<?> request : requests) {
+            request.thenRun(check);
         }
-        return CompletableFuture.allOf(replies.values().toArray(CompletableFuture[]::new))
-                .thenApply(done -> {
-                    List<Leader> replied = new ArrayList<>();
-                    replies.forEach((contact, reply) ->
-                            reply.join().ifPresent(status -> replied.add(new Leader(contact, status))));
-                    return replied;
-                });
+        check.run();
+        return result;
+    }
+
+    /**
+     * Returns whether {@code replies} show the current leader: a quorum is in its term, and each of its members has replied or
+     * has not replied to the leader for {@code timeout}. Otherwise one lost node would delay every search, for any group.
+     */
+    static boolean isConclusive(List<GroupStatus> replies, Duration timeout) {
+        long term = replies.stream().mapToLong(GroupStatus::term).max().orElse(0);
+        Set<NodeId> inTerm = replies.stream()
+                .filter(reply -> reply.term() == term)
+                .map(GroupStatus::node)
+                .collect(Collectors.toSet());
+        return replies.stream()
+                .anyMatch(reply -> reply.role() == Role.LEADER
+                        && reply.term() == term
+                        && reply.configuration().isQuorum(inTerm)
+                        && reply.peers().stream()
+                                .allMatch(peer ->
+                                        inTerm.contains(peer.node()) || peer.heardMillisAgo() >= timeout.toMillis()));
     }
 }

@@ -258,7 +258,7 @@ public final class ArteryTransport implements PeerTransport {
     }
 
     /** Returns whether {@code message} can be batched, because neither a command nor an election waits for it. */
-    private static boolean isBatchable(PeerMessage message) {
+    public static boolean isBatchable(PeerMessage message) {
         return message instanceof Hello
                 || message instanceof HelloReply
                 || (message instanceof Heartbeat heartbeat && !heartbeat.awaited())

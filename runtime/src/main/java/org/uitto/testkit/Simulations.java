@@ -42,6 +42,9 @@ public abstract class Simulations {
     /** Runs a seed of the simulation of entity groups that split. */
     protected abstract RaftSimulation.Report runSplits(long seed);
 
+    /** Implements {@link ScaleSimulation#run}. */
+    protected abstract ScaleSimulation.Report runScale(long seed, int nodeCount, int groupCount);
+
     /** Implements {@link ClientHistory#of}. */
     protected abstract ClientHistory clientHistory(long seed, int operations);
 

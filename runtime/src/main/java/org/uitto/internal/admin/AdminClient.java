@@ -37,13 +37,20 @@ import org.uitto.tls.internal.operator.OperatorLogins;
 public final class AdminClient {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
+    private final Function<String, ActorSelection> selections;
     private final OperatorLogins logins;
 
     public AdminClient(ActorSystem<?> system, UittoSettings settings) {
+        this(system, settings, Adapter.toClassic(system)::actorSelection);
+    }
+
+    /** Creates a client that reaches the actor at a path through {@code selections}, such as those of a simulated network. */
+    public AdminClient(ActorSystem<?> system, UittoSettings settings, Function<String, ActorSelection> selections) {
         this.system = system;
+        this.selections = selections;
         this.settings = settings;
         this.logins = new OperatorLogins(
-                system, Connections.of(system.settings().config()).encrypted());
+                system, Connections.of(system.settings().config()).encrypted(), selections);
     }
 
     public OperatorLogins logins() {
@@ -80,7 +87,7 @@ public final class AdminClient {
             Class<Reply> reply,
             Function<ActorRef<Reply>, ReplicaInput> request,
             Duration timeout) {
-        ActorSelection replica = Adapter.toClassic(system).actorSelection(replicaPath(group, contact));
+        ActorSelection replica = selections.apply(replicaPath(group, contact));
         return CompletionStageConverter.of(
                         system,
                         Patterns.askWithReplyTo(replica, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout))
@@ -101,8 +108,7 @@ public final class AdminClient {
 
     /** Lists the groups of the node at {@code contact}, sorted by name. */
     public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
-        ActorSelection directory =
-                Adapter.toClassic(system).actorSelection(settings.members().groupsPath(parseAddress(contact)));
+        ActorSelection directory = selections.apply(settings.members().groupsPath(parseAddress(contact)));
         return groups(directory, Optional.empty(), new ArrayList<>(), timeout);
     }
 

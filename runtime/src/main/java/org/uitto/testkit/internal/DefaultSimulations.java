@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.testkit.ClientHistory;
 import org.uitto.testkit.KitSettings;
 import org.uitto.testkit.RaftSimulation;
+import org.uitto.testkit.ScaleSimulation;
 import org.uitto.testkit.SequentialSemantics;
 import org.uitto.testkit.Simulations;
 import org.uitto.testkit.Story;
@@ -14,6 +15,7 @@ import org.uitto.testkit.internal.operator.OperatorSimulation;
 import org.uitto.testkit.internal.run.ClientHistoryRecorder;
 import org.uitto.testkit.internal.run.RaftRun;
 import org.uitto.testkit.internal.run.TestKitRunner;
+import org.uitto.testkit.internal.scale.ScaleRun;
 import org.uitto.testkit.internal.split.SplitSimulation;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.trace.ProtocolTraceRecorder;
@@ -43,6 +45,11 @@ public final class DefaultSimulations extends Simulations {
     @Override
     protected RaftSimulation.Report runSplits(long seed) {
         return SplitSimulation.run(seed);
+    }
+
+    @Override
+    protected ScaleSimulation.Report runScale(long seed, int nodeCount, int groupCount) {
+        return new ScaleRun(seed, nodeCount, groupCount).run();
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.uitto.testkit.internal.support.LogSilencer;
 import scala.runtime.BoxedUnit;
 
 /** One incarnation of a node. Its actors are children of one root actor, so that all of its groups pause and crash together. */
-final class SimulatedProcess {
+public final class SimulatedProcess {
 
     private final World world;
     private final SimulatedNode node;
@@ -36,7 +36,7 @@ final class SimulatedProcess {
     }
 
     /** Starts {@code node}, and runs {@code main} as its first step unless it has crashed by then. */
-    static void start(World world, SimulatedSystem system, NodeId node, Consumer<SimulatedProcess> main) {
+    public static void start(World world, SimulatedSystem system, NodeId node, Consumer<SimulatedProcess> main) {
         Behavior<Runnable> root = Behaviors.setup(context -> {
             main.accept(new SimulatedProcess(world, world.node(node), context));
             return Behaviors.receiveMessage(task -> {
@@ -47,26 +47,26 @@ final class SimulatedProcess {
         system.start(world.node(node), root, started -> {});
     }
 
-    NodeId id() {
+    public NodeId id() {
         return node.id();
     }
 
-    NodeClock clock() {
+    public NodeClock clock() {
         return node.clock();
     }
 
     /** Returns the time of day on this node, in milliseconds. */
-    long millis() {
+    public long millis() {
         return TimeUnit.NANOSECONDS.toMillis(node.clock().nanoTime());
     }
 
     /** Returns false once the process has crashed. Callbacks of futures may still run then, and must have no effect. */
-    boolean isAlive() {
+    public boolean isAlive() {
         return node.isUp() && node.incarnationNumber() == incarnation;
     }
 
     /** Returns a stream of random numbers that no other process has. */
-    SeededRandom random(String name) {
+    public SeededRandom random(String name) {
         return world.orderingRandom(name + " of " + node.id() + " " + incarnation);
     }
 
@@ -76,7 +76,7 @@ final class SimulatedProcess {
     }
 
     /** Spawns an actor of this process. Nothing is spawned after a crash. */
-    <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+    public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
         return isAlive()
                 ? Adapter.spawn(cell, LogSilencer.behavior(behavior), name)
                 : Adapter.toTyped(cell.system().deadLetters());
@@ -89,7 +89,7 @@ final class SimulatedProcess {
 
     /** Returns a reference that passes each message to {@code receiver} in the sender's step. */
     @SuppressWarnings("unchecked") // The type of the reference admits only T.
-    <T> ActorRef<T> functionRef(String name, Consumer<T> receiver) {
+    public <T> ActorRef<T> functionRef(String name, Consumer<T> receiver) {
         return Adapter.toTyped(cell.addFunctionRef(
                 (sender, message) -> {
                     receiver.accept((T) message);
@@ -112,7 +112,7 @@ final class SimulatedProcess {
     }
 
     /** Sends a message of the Raft protocol, which must also tolerate duplicates. */
-    <T> void sendToPeer(NodeId to, T message, Consumer<T> receiver) {
+    public <T> void sendToPeer(NodeId to, T message, Consumer<T> receiver) {
         if (isAlive()) {
             world.network().send(id(), to, message, receiver);
         }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorPath;
@@ -41,12 +42,19 @@ public final class OperatorLogins {
     private record Session(Optional<String> token, long atNanos) {}
 
     private final ActorSystem<?> system;
+    private final Function<String, ActorSelection> selections;
     private final Optional<OperatorKeys> keys;
     private final Map<Address, Session> sessions = new ConcurrentHashMap<>();
 
     /** Creates the logins of {@code system}; without TLS it never logs in. */
     public OperatorLogins(ActorSystem<?> system, boolean usesTls) {
+        this(system, usesTls, Adapter.toClassic(system)::actorSelection);
+    }
+
+    /** Creates logins that reach the actor at a path through {@code selections}. */
+    public OperatorLogins(ActorSystem<?> system, boolean usesTls, Function<String, ActorSelection> selections) {
         this.system = system;
+        this.selections = selections;
         this.keys = usesTls ? Optional.of(new OperatorKeys(system.settings().config())) : Optional.empty();
     }
 
@@ -63,7 +71,7 @@ public final class OperatorLogins {
         ActorPath target = ActorPaths.fromString(path);
         return token(target.address(), timeout)
                 .thenCompose(token -> token.isEmpty()
-                        ? send.apply(Adapter.toClassic(system).actorSelection(path), request -> request)
+                        ? send.apply(selections.apply(path), request -> request)
                         : send.apply(
                                 gateway(target.address()),
                                 request -> new Authorized(token.get(), target.toStringWithoutAddress(), request)));
@@ -113,6 +121,6 @@ public final class OperatorLogins {
     }
 
     private ActorSelection gateway(Address node) {
-        return Adapter.toClassic(system).actorSelection(node + "/system/" + OperatorGateway.NAME);
+        return selections.apply(node + "/system/" + OperatorGateway.NAME);
     }
 }

@@ -18,13 +18,14 @@ class LeaderFinderTest {
     private static final LeaderInfo NONE_YET = new LeaderInfo(1, Optional.empty(), List.of());
     private static final long END_NANOS = Duration.ofSeconds(150).toNanos();
 
+    private final List<String> contacts = new ArrayList<>(List.of("x"));
     private final TestInbox<ReplicaInput> replica = TestInbox.create();
     private final ProxyLimits limits = new ProxyLimits(() -> 0);
     private final LeaderFinder finder = new LeaderFinder(
             new ReplicaLocator() {
                 @Override
                 public List<String> contacts() {
-                    return List.of("x");
+                    return contacts;
                 }
 
                 @Override
@@ -92,5 +93,24 @@ class LeaderFinderTest {
         finder.forget();
         finder.searchIfDue(Duration.ofSeconds(150).toNanos());
         assertEquals(1, replica.getAllReceived().size());
+    }
+
+    private int refreshQueries() {
+        finder.refreshMembers();
+        return replica.getAllReceived().size();
+    }
+
+    @Test
+    void refreshesFromTheLeaderOfALargeClusterWhileItReplies() {
+        LeaderInfo leader = new LeaderInfo(1, Optional.of("x"), List.of());
+        contacts.addAll(List.of("a", "b", "c", "d", "e", "f", "g"));
+        finder.onLeaderInfo(leader);
+        assertEquals(8, refreshQueries(), "a small cluster");
+
+        contacts.add("h");
+        finder.onLeaderInfo(leader);
+
+        assertEquals(1, refreshQueries());
+        assertEquals(9, refreshQueries(), "the leader did not reply");
     }
 }

@@ -93,6 +93,9 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " each slice has exactly one owner, and commands take effect once and in order.")
     private boolean splits;
 
+    @ArgGroup(exclusive = false)
+    private @Nullable ScaleOptions scale;
+
     @Option(names = "--json", description = "Prints the result as one line of JSON, without progress lines.")
     private boolean json;
 
@@ -136,7 +139,15 @@ public final class SimulateCommand implements Callable<Integer> {
     private int callSilently() throws InterruptedException, IOException {
         Path traceFile = trace;
         Path historyFile = history;
-        if (traceFile == null && historyFile == null) {
+        ScaleOptions large = scale;
+        if (large != null) {
+            if (extent != null || entities || operators || splits || traceFile != null || historyFile != null) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--scale is a single run. It takes only --nodes, --groups, --seed and --json.");
+            }
+            return large.run(spec.commandLine(), firstSeed(), json);
+        } else if (traceFile == null && historyFile == null) {
             return search(plan());
         }
         checkRecording();

@@ -45,13 +45,15 @@ final class BesideOneGroup {
             bench.start();
             bench.upgrade(GROUPS, GROUPS);
             for (int round = -Integer.parseInt(arguments[0]); round < Integer.parseInt(arguments[1]); round++) {
+                List<Long> rates = new ArrayList<>();
                 for (Load load : loads) {
-                    if (round < 0) {
-                        load.run(bench, load.warmUpTurns());
-                    } else {
-                        load.rates().add(load.run(bench, 1));
+                    long rate = load.run(bench, round < 0 ? load.warmUpTurns() : 1);
+                    rates.add(rate);
+                    if (round >= 0) {
+                        load.rates().add(rate);
                     }
                 }
+                System.out.println("round " + round + ": " + rates);
             }
             System.out.println(
                     "groups | in flight | version | median writes/s | ratio to one group of version 1 (quartiles)");

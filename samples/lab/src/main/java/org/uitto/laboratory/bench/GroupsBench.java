@@ -107,17 +107,15 @@ final class GroupsBench implements AutoCloseable {
 
     /** Enables the latest protocol version in {@code active} groups from {@code first} on, so that their messages share batches. */
     void upgrade(int first, int active) throws InterruptedException, ExecutionException {
-        for (int i = first; i < first + active; i++) {
-            MembershipOutcome outcome = Raft.get(client)
-                    .operations()
-                    .changeMembers(
-                            AppendLog.NAME + "-" + i,
-                            MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT),
-                            REPLY_TIMEOUT)
-                    .toCompletableFuture()
-                    .get();
+        MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT);
+        List<CompletionStage<MembershipOutcome>> outcomes = IntStream.range(first, first + active)
+                .mapToObj(i ->
+                        Raft.get(client).operations().changeMembers(AppendLog.NAME + "-" + i, upgrade, REPLY_TIMEOUT))
+                .toList();
+        for (CompletionStage<MembershipOutcome> each : outcomes) {
+            MembershipOutcome outcome = each.toCompletableFuture().get();
             if (outcome.result() != MembershipOutcome.Result.DONE) {
-                throw new IllegalStateException("Cannot upgrade " + AppendLog.NAME + "-" + i + ": " + outcome);
+                throw new IllegalStateException("Cannot upgrade a group: " + outcome);
             }
         }
     }

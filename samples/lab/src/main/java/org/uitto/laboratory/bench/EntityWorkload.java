@@ -89,14 +89,17 @@ final class EntityWorkload {
             return;
         }
         AtomicReference<Throwable> firstFailure = new AtomicReference<>();
-        ClosedLoopLoadGenerator<TextEntity.Write, Long> fill = new ClosedLoopLoadGenerator<>(
-                client,
-                () -> write(created.getAndIncrement()).whenComplete((reply, failure) -> {
-                    if (failure != null) {
-                        firstFailure.compareAndSet(null, failure);
-                    }
-                }),
-                new Latencies<>());
+        ClosedLoopLoadGenerator.Listener<Long> listener = new ClosedLoopLoadGenerator.Listener<>() {
+            @Override
+            public void onReply(long sentNanos, Long reply) {}
+
+            @Override
+            public void onFailure(long sentNanos, Throwable failure) {
+                firstFailure.compareAndSet(null, failure);
+            }
+        };
+        ClosedLoopLoadGenerator<TextEntity.Write, Long> fill =
+                new ClosedLoopLoadGenerator<>(client, () -> write(created.getAndIncrement()), listener);
         fill.start(Math.min(FILL_IN_FLIGHT, missing), missing);
         while (!fill.drained().isDone() && firstFailure.get() == null) {
             TimeUnit.MILLISECONDS.sleep(10);

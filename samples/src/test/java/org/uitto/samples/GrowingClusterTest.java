@@ -65,7 +65,12 @@ class GrowingClusterTest {
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     private static EntityRef<Account.Command> account(ActorSystem<?> client, int number) {
-        return ClusterSharding.get(client).entityRefFor(Account.KEY, "account-" + number);
+        return ClusterSharding.get(client).entityRefFor(Account.KEY, idOf(number));
+    }
+
+    /** Scrambles the number, because a few thousand consecutive ones are spread unevenly over the slices. */
+    private static String idOf(int number) {
+        return "account-" + Long.toHexString(number * 0x9E3779B97F4A7C15L);
     }
 
     private static int anyAccount() {
@@ -119,7 +124,7 @@ class GrowingClusterTest {
         Thread sender = new Thread(() -> {
             for (long dueNanos = System.nanoTime(); !Thread.currentThread().isInterrupted(); ) {
                 int number = anyAccount();
-                if (Account.KEY.sliceOf("account-" + number) >= FIRST_MOVED_SLICE) {
+                if (Account.KEY.sliceOf(idOf(number)) >= FIRST_MOVED_SLICE) {
                     LockSupport.parkNanos(dueNanos - System.nanoTime());
                     long sentNanos = Math.min(dueNanos, System.nanoTime());
                     dueNanos += PROBE_INTERVAL.toNanos();
@@ -184,8 +189,7 @@ class GrowingClusterTest {
                 () -> Patterns.after(
                         TRANSFER_PAUSE,
                         client,
-                        () -> teller.transfer(
-                                "account-" + anyAccount(), "account-" + anyAccount(), 1 + anyAccount() % 10)),
+                        () -> teller.transfer(idOf(anyAccount()), idOf(anyAccount()), 1 + anyAccount() % 10)),
                 done -> transferCount.increment());
         transfers.start(2);
         runUntilDone(cluster, "split Account --into 9");
@@ -218,8 +222,12 @@ class GrowingClusterTest {
         Map<String, Integer> held = entitiesByNode(cluster);
         assertEquals(9, held.size());
         held.values().forEach(count -> assertEquals(ACCOUNTS / 3.0, count, ACCOUNTS * 0.05, held::toString));
+        long startNanos = System.nanoTime();
         for (String node : held.keySet()) {
             while (groupsWithState(cluster, client, node) != 3) { // A removed replica frees its state after a moment.
+                assertTrue(
+                        System.nanoTime() - startNanos < TIMEOUT.toNanos(),
+                        node + " has a state for other groups than its three");
                 Thread.sleep(200);
             }
         }
@@ -237,16 +245,17 @@ class GrowingClusterTest {
                 .join();
     }
 
+    /** Returns 0 if the node does not reply. A replica that is restarting is not counted. */
     private static long groupsWithState(LocalCluster cluster, ActorSystem<?> client, String node) {
         return Raft.get(client)
                 .operations()
-                .statuses(cluster.contact(node), TIMEOUT)
+                .statuses(cluster.contact(node), Duration.ofSeconds(2))
+                .thenApply(status -> status.groups().stream()
+                        .filter(replica -> replica.appliedIndex() > 0)
+                        .count())
+                .exceptionally(failure -> 0L)
                 .toCompletableFuture()
-                .join()
-                .groups()
-                .stream()
-                .filter(replica -> replica.appliedIndex() > 0)
-                .count();
+                .join();
     }
 
     private static Map<String, Integer> entitiesByNode(LocalCluster cluster) throws IOException {

@@ -186,6 +186,7 @@
           </sourceFileIncludes>
           <sourceFileExcludes>
             <exclude>org/uitto/backup/BackupCluster.java</exclude>
+            <exclude>org/uitto/balance/BalanceRun.java</exclude>
             <exclude>org/uitto/entity/BackupLayoutReader.java</exclude>
             <exclude>org/uitto/entity/BehaviorUnwrapper.java</exclude>
             <exclude>org/uitto/entity/EntityIdSource.java</exclude>

@@ -32,7 +32,8 @@ public final class ScriptCache {
         /** Adds a script and evicts the oldest ones above the limits. */
         Scripts plus(Bytes digest, Bytes source, int maxCount) {
             Scripts next = minus(digest);
-            while (!next.sources.isEmpty() && (next.sources.size() >= maxCount || next.bytes + bytesOf(source) > MAX_BYTES)) {
+            while (!next.sources.isEmpty()
+                    && (next.sources.size() >= maxCount || next.bytes + bytesOf(source) > MAX_BYTES)) {
                 next = next.minus(next.sources.keySet().iterator().next());
             }
             return new Scripts(next.sources.plus(digest, source), next.bytes + bytesOf(source));

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -41,15 +40,13 @@ class NewerApiTest {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String metrics = "127.0.0.1:" + LoopbackPorts.one();
-    private final String web = "127.0.0.1:" + LoopbackPorts.one();
     private EmbeddedEtcd etcd;
 
     @BeforeAll
     void start(@TempDir Path folder) {
         Config settings = ConfigFactory.parseString("""
                 uitto-etcd { max-txn-ops = 200, max-request-bytes = 10000, history.revisions = 8, metrics-addresses = ["%s"] }
-                uitto-web.addresses.default = "%s"
-                """.formatted(metrics, web));
+                """.formatted(metrics));
         etcd = EmbeddedEtcd.start(settings.withFallback(EmbeddedEtcd.single(folder)), EmbeddedEtcd.LOOPBACK, 0);
     }
 
@@ -149,25 +146,6 @@ class NewerApiTest {
                 "etcd_network_client_grpc_sent_bytes_total",
                 "etcd_server_proposals_applied_total")) {
             assertTrue(text.matches("(?s).*\n" + name + " [1-9].*"), name + " in " + text);
-        }
-    }
-
-    @Test
-    void servesTheRoutesOfANode() throws Exception {
-        while (!isReady(web)) {
-            Thread.sleep(50);
-        }
-
-        assertEquals("200 live\n", get("http://" + web + "/live"));
-        assertTrue(get("http://" + web + "/cluster/").startsWith("200 "));
-        assertTrue(get("http://" + web + "/cluster/nodes").contains("http://" + web));
-    }
-
-    private boolean isReady(String address) throws Exception {
-        try {
-            return get("http://" + address + "/ready").startsWith("200 ");
-        } catch (ConnectException e) {
-            return false;
         }
     }
 

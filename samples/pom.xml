@@ -247,6 +247,13 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <legacyMode>true</legacyMode> <!-- LuaJ's jar cannot be on the module path. -->
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ErasureStatus.Outstanding;
@@ -68,7 +69,7 @@ public final class EntityErasure {
      * {@link #merged} can detect an interrupted erasure.
      */
     private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Duration timeout) {
-        long startNanos = System.nanoTime();
+        Deadline deadline = Deadline.in(timeout);
         int owner = groups.size() - 1;
         CompletionStage<Done> erased =
                 eraseIn(groups.get(owner), entityId, replyTo -> new EntityCommand.Erase<>(entityId, replyTo), timeout);
@@ -78,7 +79,7 @@ public final class EntityErasure {
                     former,
                     entityId,
                     replyTo -> new SplitCommand.EraseMoved<>(entityId, replyTo),
-                    EntityTypeRouter.remaining(timeout, startNanos)));
+                    deadline.remaining()));
         }
         return erased;
     }
@@ -185,10 +186,9 @@ public final class EntityErasure {
     /** Repeats a query until its result is final, and also after a failure, such as during an election. */
     private final class Poller {
         private final CompletableFuture<ErasureStatus> result = new CompletableFuture<>();
-        private final long startNanos = System.nanoTime();
         private final EntityTypeKey<?> typeKey;
         private final Optional<String> entityId;
-        private final Duration timeout;
+        private final Deadline deadline;
         private final Predicate<ErasureStatus> isFinal;
         private volatile Optional<ErasureStatus> latest = Optional.empty();
 
@@ -199,25 +199,24 @@ public final class EntityErasure {
                 Predicate<ErasureStatus> isFinal) {
             this.typeKey = typeKey;
             this.entityId = entityId;
-            this.timeout = timeout;
+            this.deadline = Deadline.in(timeout);
             this.isFinal = isFinal;
         }
 
         CompletionStage<ErasureStatus> poll() {
-            query(typeKey, entityId, EntityTypeRouter.remaining(timeout, startNanos))
-                    .whenComplete((status, failure) -> {
-                        if (failure == null) {
-                            latest = Optional.of(status);
-                        }
-                        Duration remaining = EntityTypeRouter.remaining(timeout, startNanos);
-                        // A shorter query would report members as outstanding only because it could not wait.
-                        boolean hasTime = remaining.compareTo(POLL_INTERVAL.plus(MEMBER_TIMEOUT)) > 0;
-                        if (hasTime && (failure != null || !isFinal.test(status))) {
-                            system.scheduler().scheduleOnce(POLL_INTERVAL, this::poll, system.executionContext());
-                        } else {
-                            latest.ifPresentOrElse(result::complete, () -> result.completeExceptionally(failure));
-                        }
-                    });
+            query(typeKey, entityId, deadline.remaining()).whenComplete((status, failure) -> {
+                if (failure == null) {
+                    latest = Optional.of(status);
+                }
+                Duration remaining = deadline.remaining();
+                // A shorter query would report members as outstanding only because it could not wait.
+                boolean hasTime = remaining.compareTo(POLL_INTERVAL.plus(MEMBER_TIMEOUT)) > 0;
+                if (hasTime && (failure != null || !isFinal.test(status))) {
+                    system.scheduler().scheduleOnce(POLL_INTERVAL, this::poll, system.executionContext());
+                } else {
+                    latest.ifPresentOrElse(result::complete, () -> result.completeExceptionally(failure));
+                }
+            });
             return result;
         }
     }

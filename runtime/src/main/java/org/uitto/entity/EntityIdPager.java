@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.Consistency;
 
 /** Assembles a page of entity ids by querying the groups of a type in order. */
@@ -13,15 +14,14 @@ final class EntityIdPager {
     private final EntityNode node;
     private final EntityTypeKey<?> key;
     private final List<SliceRange> ranges;
-    private final Duration timeout;
-    private final long startNanos = System.nanoTime();
+    private final Deadline deadline;
 
     /** @param timeout the total timeout for all groups */
     EntityIdPager(EntityNode node, EntityTypeKey<?> key, GroupLayout layout, Duration timeout) {
         this.node = node;
         this.key = key;
         this.ranges = layout.ranges();
-        this.timeout = timeout;
+        this.deadline = Deadline.in(timeout);
     }
 
     /** Returns the page that starts after {@code after}, or the first page. */
@@ -62,6 +62,6 @@ final class EntityIdPager {
                 replyTo -> range.isInitial()
                         ? new EntityCommand.ListIds<>(after, limit, replyTo)
                         : new SplitCommand.ListSlices<>(range.endSlice(), after, limit, replyTo),
-                EntityTypeRouter.remaining(timeout, startNanos));
+                deadline.remaining());
     }
 }

@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.InternalApi;
  * {@code docs/operate/many-groups.md}. Thread-safe.
  */
 public final class EntitySplitting {
-    /** How long {@link #layout} waits for news before it returns the known layout. */
+    /** The time that {@link #layout} waits for news before it returns the known layout. */
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
 
     private final ClusterSharding sharding;

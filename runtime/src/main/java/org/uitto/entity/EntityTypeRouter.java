@@ -327,7 +327,8 @@ final class EntityTypeRouter {
         }
 
         private Duration remaining() {
-            return atLeastMinimum(timeout.minusNanos(node.nanoTime() - startNanos));
+            Duration remaining = timeout.minusNanos(node.nanoTime() - startNanos);
+            return remaining.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : remaining;
         }
 
         void attemptWith(CompletionStage<GroupLayout> query) {
@@ -367,14 +368,5 @@ final class EntityTypeRouter {
             }
             return current;
         }
-    }
-
-    /** Returns the remainder of a timeout, but at least 1 ms. */
-    static Duration remaining(Duration timeout, long startNanos) {
-        return atLeastMinimum(timeout.minusNanos(System.nanoTime() - startNanos));
-    }
-
-    private static Duration atLeastMinimum(Duration remaining) {
-        return remaining.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : remaining;
     }
 }

@@ -27,7 +27,7 @@ final class HostedEntityType<Command> {
     /** Bounds how long a split waits for a member that is not in the first group. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /** How much later than the layout this node's replica of a parent may learn of a cut. */
+    /** The longest expected delay between a cut in the layout and in this node's replica of the parent. */
     private static final Duration HANDOVER_DELAY = Duration.ofSeconds(5);
 
     private final ActorSystem<?> system;

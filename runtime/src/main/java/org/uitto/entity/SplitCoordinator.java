@@ -90,46 +90,51 @@ final class SplitCoordinator {
         String group = GroupLayout.nameOf(key, split.number());
         return switch (split.phase()) {
             case PLANNED ->
-                hasCut(parent, split).thenCompose(isCut -> {
-                    if (isCut || elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0) {
-                        return completedFuture(Optional.of(isCut ? Phase.CUTTING : Phase.CANCELLED));
-                    }
-                    return then(
-                            node.checks()
-                                    .isReadyForCut(parent, group)
-                                    .thenCombine(
-                                            node.checks().votersBehind(key.group(), replicated),
-                                            (isReady, voters) -> isReady && voters.isEmpty()),
-                            Phase.CUTTING);
-                });
+                hasCut(parent, split)
+                        .thenCompose(isCut -> isCut
+                                ? completedFuture(Optional.of(Phase.CUTTING))
+                                : checkBootstrap(parent, group, elapsed));
             case CUTTING -> then(cut(parent, split), Phase.CUT);
-            case CUT ->
-                cut(parent, split) // Again, because a recovery of the parent may have lost it.
-                        .thenCompose(isCut -> node.checks()
-                                .membersWithoutSnapshot(parent, group)
-                                .thenCombine(node.checks().votersBehind(parent, replicated), (members, voters) -> {
-                                    if (!members.isEmpty()) {
-                                        throw new IllegalStateException(
-                                                "Its members " + members + " have no snapshot yet");
-                                    } else if (!voters.isEmpty()) {
-                                        throw new IllegalStateException("The voters " + voters + " of " + parent
-                                                + " have not stored the cut yet");
-                                    }
-                                    return Optional.of(Phase.RELEASING);
-                                }));
-            case RELEASING ->
-                then(
-                        node.ask(
-                                parent,
-                                replyTo -> new SplitCommand.ReleaseSlices<>(split.number(), replyTo),
-                                REQUEST_TIMEOUT),
-                        Phase.DONE);
+            // The cut is repeated, because a recovery of the parent may have lost it.
+            case CUT -> cut(parent, split).thenCompose(isCut -> checkSnapshots(parent, group));
+            case RELEASING -> then(release(parent, split), Phase.DONE);
             case DONE, CANCELLED -> completedFuture(Optional.empty());
         };
     }
 
+    private CompletionStage<Optional<Phase>> checkBootstrap(String parent, String group, Duration elapsed) {
+        if (elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0) {
+            return completedFuture(Optional.of(Phase.CANCELLED));
+        }
+        CompletionStage<Boolean> isReady = node.checks().isReadyForCut(parent, group);
+        return then(
+                isReady.thenCombine(
+                        node.checks().votersBehind(key.group(), replicated),
+                        (ready, voters) -> ready && voters.isEmpty()),
+                Phase.CUTTING);
+    }
+
+    /** Fails with the reason while the handover is still needed. */
+    private CompletionStage<Optional<Phase>> checkSnapshots(String parent, String group) {
+        return node.checks()
+                .membersWithoutSnapshot(parent, group)
+                .thenCombine(node.checks().votersBehind(parent, replicated), (members, voters) -> {
+                    if (!members.isEmpty()) {
+                        throw new IllegalStateException("Its members " + members + " have no snapshot yet");
+                    } else if (!voters.isEmpty()) {
+                        throw new IllegalStateException(
+                                "The voters " + voters + " of " + parent + " have not stored the cut yet");
+                    }
+                    return Optional.of(Phase.RELEASING);
+                });
+    }
+
     private CompletionStage<Boolean> cut(String parent, Split split) {
         return node.ask(parent, replyTo -> new SplitCommand.MoveSlices<>(split, replyTo), REQUEST_TIMEOUT);
+    }
+
+    private CompletionStage<Boolean> release(String parent, Split split) {
+        return node.ask(parent, replyTo -> new SplitCommand.ReleaseSlices<>(split.number(), replyTo), REQUEST_TIMEOUT);
     }
 
     /** A parent has the cut of a planned split only if a recovery of the first group has lost the later phases. */

@@ -272,9 +272,8 @@ public final class CommandRouter {
         }
         used.route(message, sender);
         if (routes != used) {
-            synchronized (
-                    this) { // The message may have arrived behind the drain, so this sender's next one must wait for
-                // another.
+            // The message may have arrived behind the drain, so this sender's next one must wait for another.
+            synchronized (this) {
                 change(used, requireNonNull(routes).actors());
             }
         }

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.AutoSplitPolicy.Decision;
 
 /**
@@ -97,7 +98,7 @@ final class AutoSplitter {
                                 "Group {} is due for an automatic split, because {}. {}",
                                 group,
                                 decision.reason(),
-                                EntityTypeRouter.causeOf(failure).getMessage());
+                                StageFailures.causeOf(failure).getMessage());
                     }
                 });
     }

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.EntityLayoutReader;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 
@@ -27,7 +28,7 @@ public final class BackupLayoutReader implements EntityLayoutReader {
         return reader.read(Consistency.linearizable(), false)
                 .thenApply(layout -> describe(key, layout))
                 .exceptionallyCompose(failure -> {
-                    if (EntityTypeRouter.causeOf(failure) instanceof ReplicationException.Rejected) {
+                    if (StageFailures.causeOf(failure) instanceof ReplicationException.Rejected) {
                         return completedFuture(Layout.UNSPLIT); // An ordinary actor with such a name.
                     }
                     // No split can advance without a leader, and the groups of an unsplit type are independent.

@@ -4,7 +4,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -174,9 +174,7 @@ final class EntityActorContext<Command> implements InvocationHandler {
     private void pipeToSelf(CompletionStage<?> result, Function2<Object, Throwable, Command> toCommand) {
         result.whenComplete((value, failure) -> {
             try {
-                Throwable cause = failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
+                Throwable cause = failure == null ? null : StageFailures.causeOf(failure);
                 self.accept(toCommand.apply(value, cause));
             } catch (Throwable e) {
                 system.log()

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
@@ -243,7 +244,7 @@ public final class EntityErasure {
             if (failure == null) {
                 result.complete(value);
             } else {
-                result.completeExceptionally(EntityTypeRouter.causeOf(failure));
+                result.completeExceptionally(StageFailures.causeOf(failure));
             }
         });
         return result;

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
@@ -184,7 +185,7 @@ final class EntityTypeRouter {
     }
 
     private void failed(CompletableFuture<GroupLayout> query, Throwable failure) {
-        Throwable cause = causeOf(failure);
+        Throwable cause = StageFailures.causeOf(failure);
         ReplicationException reason = cause instanceof ReplicationException known
                 ? known
                 : new ReplicationException.NotLeader(
@@ -198,17 +199,9 @@ final class EntityTypeRouter {
         }
     }
 
-    static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
-    }
-
     /** Returns whether a request was refused because of a split. */
     static boolean isMoved(Throwable failure) {
-        return causeOf(failure) instanceof ReplicationException.Rejected rejected
+        return StageFailures.causeOf(failure) instanceof ReplicationException.Rejected rejected
                 && SlicesMovedException.isMessage(rejected.getMessage());
     }
 
@@ -342,7 +335,7 @@ final class EntityTypeRouter {
                 if (failure == null) {
                     attempt(known);
                 } else {
-                    result.completeExceptionally(causeOf(failure));
+                    result.completeExceptionally(StageFailures.causeOf(failure));
                 }
             });
         }
@@ -356,7 +349,7 @@ final class EntityTypeRouter {
                         } else if (isMoved(failure)) {
                             attemptWith(refresh().thenApply(next -> requireOther(known, next, failure)));
                         } else {
-                            result.completeExceptionally(causeOf(failure));
+                            result.completeExceptionally(StageFailures.causeOf(failure));
                         }
                     });
         }
@@ -364,7 +357,7 @@ final class EntityTypeRouter {
         /** The layout records a split before its cut, so a refusal with the current layout is final. */
         private GroupLayout requireOther(GroupLayout used, GroupLayout current, Throwable refusal) {
             if (current.equals(used)) {
-                throw new CompletionException(causeOf(refusal));
+                throw new CompletionException(StageFailures.causeOf(refusal));
             }
             return current;
         }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.Split.Phase;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.replicated.Consistency;
@@ -201,7 +202,7 @@ final class SplitCoordinator {
                     Duration.ofNanos(nowNanos - sinceNanos).toSeconds(),
                     failure == null
                             ? "the parent's slices do not match the layout"
-                            : EntityTypeRouter.causeOf(failure).getMessage());
+                            : StageFailures.causeOf(failure).getMessage());
         }
         long delayNanos = Math.min(MAX_DELAY.toNanos(), Math.max(MIN_DELAY.toNanos(), (nowNanos - sinceNanos) / 10));
         node.schedule(Duration.ofNanos(delayNanos), this::step);

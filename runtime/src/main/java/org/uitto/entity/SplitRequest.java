@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.text.internal.Durations;
 
@@ -65,7 +66,7 @@ final class SplitRequest {
     }
 
     private void onStepEnded(@Nullable Throwable failure) {
-        Throwable cause = failure == null ? null : EntityTypeRouter.causeOf(failure);
+        Throwable cause = failure == null ? null : StageFailures.causeOf(failure);
         boolean isTemporary = cause instanceof TimeoutException
                 || (cause instanceof ReplicationException && !(cause instanceof ReplicationException.Rejected));
         if (cause == null || isTemporary) {

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -162,6 +163,15 @@ public final class SimulatedNetwork {
     /** Returns the number of messages with the outcome {@code fate} so far. */
     public long count(MessageFate fate) {
         return counts.getOrDefault(fate, 0L);
+    }
+
+    /** Returns the number of messages so far for the name of each outcome. */
+    public Map<String, Long> countsByName() {
+        Map<String, Long> byName = new TreeMap<>();
+        for (MessageFate fate : MessageFate.values()) {
+            byName.put(fate.name(), count(fate));
+        }
+        return byName;
     }
 
     private <M> void transmit(Link link, LinkState state, long sequence, M message, Consumer<? super M> deliver) {

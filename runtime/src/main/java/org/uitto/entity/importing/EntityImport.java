@@ -13,6 +13,7 @@ import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -230,7 +231,7 @@ public final class EntityImport {
             if (failure == null) {
                 unwrapped.complete(result);
             } else {
-                Throwable cause = ImportTarget.causeOf(failure);
+                Throwable cause = StageFailures.causeOf(failure);
                 unwrapped.completeExceptionally(
                         cause instanceof RunFailedException && cause.getCause() != null ? cause.getCause() : cause);
             }

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.ImportAnswer;
 
@@ -44,10 +45,10 @@ record ImportRun(ActorSystem<?> system, ImportTarget target, ImportPlan plan, Im
                 .handle((done, failure) -> {
                     if (failure == null) {
                         progress.complete();
-                    } else if (ImportTarget.causeOf(failure) instanceof RunFailedException fatal) {
+                    } else if (StageFailures.causeOf(failure) instanceof RunFailedException fatal) {
                         throw fatal;
                     } else {
-                        progress.skipped(plan.source + entityId, reason(ImportTarget.causeOf(failure)));
+                        progress.skipped(plan.source + entityId, reason(StageFailures.causeOf(failure)));
                     }
                     return Done.getInstance();
                 });

@@ -3,7 +3,6 @@ package org.uitto.entity.importing;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -15,6 +14,7 @@ import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityIdSource;
@@ -105,7 +105,7 @@ final class ImportTarget {
         return request.get()
                 .handle((reply, failure) -> failure == null
                         ? CompletableFuture.completedFuture(reply)
-                        : retry(system, request, startNanos, causeOf(failure)))
+                        : retry(system, request, startNanos, StageFailures.causeOf(failure)))
                 .thenCompose(next -> next);
     }
 
@@ -120,11 +120,5 @@ final class ImportTarget {
         }
         return CompletionStageConverter.after(system, RETRY_DELAY)
                 .thenCompose(paused -> withRetries(system, request, startNanos));
-    }
-
-    static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? causeOf(failure.getCause())
-                : failure;
     }
 }

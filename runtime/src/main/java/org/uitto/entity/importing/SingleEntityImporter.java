@@ -9,6 +9,7 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 
 /**
  * Imports one entity: from its events if the journal still has all that it lacks, and otherwise from its latest snapshot and the events
@@ -46,7 +47,7 @@ final class SingleEntityImporter {
                 return requireNothingNew(position.refusal().get());
             }
             return events(SourceReader.Start.AT_KNOWN_EVENT)
-                    .exceptionallyCompose(failure -> ImportTarget.causeOf(failure)
+                    .exceptionallyCompose(failure -> StageFailures.causeOf(failure)
                                     instanceof MissingEventsException missing
                             ? snapshots.latest(persistenceId).thenCompose(found -> withoutEvents(missing, found))
                             : CompletableFuture.failedStage(failure));

@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -17,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.history.RewritableHistory.PurgeMark;
 import org.uitto.journal.JournalScrubber;
 import org.uitto.log.store.LogStore;
@@ -223,10 +223,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     }
 
     private void retry(List<Step> steps, Duration retryDelay, Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = StageFailures.causeOf(failure);
         activity = "retrying, because " + steps.get(0).activity() + " failed: " + cause.getMessage();
         Duration doubled = retryDelay.multipliedBy(2);
         Duration nextDelay = doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.uitto.testkit.Coverage;
-import org.uitto.testkit.MessageFate;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulationFailure;
@@ -70,9 +69,6 @@ public final class OperatorSimulation {
             actions.merge(action.name(), 1, Integer::sum);
         }
         world.runFor(Duration.ZERO); // Throws what the last check has found.
-        Map<String, Long> messages = new TreeMap<>();
-        Stream.of(MessageFate.values())
-                .forEach(fate -> messages.put(fate.name(), world.network().count(fate)));
         return new RaftSimulation.Report(
                 world.seed(),
                 world.trace().hash(),
@@ -87,7 +83,7 @@ public final class OperatorSimulation {
                 invariants.acknowledgedCount(),
                 false,
                 actions,
-                messages,
+                world.network().countsByName(),
                 new Coverage());
     }
 

@@ -16,7 +16,6 @@ import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Coverage;
 import org.uitto.testkit.History;
 import org.uitto.testkit.LinearizabilityChecker;
-import org.uitto.testkit.MessageFate;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.RaftSimulation.Report;
@@ -294,10 +293,6 @@ public final class RaftRun {
         RaftInvariants invariants = cluster.invariants();
         Map<String, Integer> injected = new TreeMap<>();
         faults.forEach((fault, count) -> injected.put(fault.name(), count));
-        Map<String, Long> messages = new TreeMap<>();
-        for (MessageFate fate : MessageFate.values()) {
-            messages.put(fate.name(), world.network().count(fate));
-        }
         return new Report(
                 world.seed(),
                 world.trace().hash(),
@@ -312,7 +307,7 @@ public final class RaftRun {
                 operationCount,
                 undecided,
                 injected,
-                messages,
+                world.network().countsByName(),
                 coverage);
     }
 }

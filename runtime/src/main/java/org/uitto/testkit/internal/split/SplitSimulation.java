@@ -18,7 +18,6 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.testkit.Coverage;
-import org.uitto.testkit.MessageFate;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
@@ -185,9 +184,6 @@ public final class SplitSimulation {
     private RaftSimulation.Report report() {
         Map<String, Integer> counts = new TreeMap<>(faults.counts());
         invariants.layout().splits().forEach(split -> counts.merge("OUTCOME: " + split.phase(), 1, Integer::sum));
-        Map<String, Long> messages = new TreeMap<>();
-        Stream.of(MessageFate.values())
-                .forEach(fate -> messages.put(fate.name(), world.network().count(fate)));
         return new RaftSimulation.Report(
                 world.seed(),
                 world.trace().hash(),
@@ -202,7 +198,7 @@ public final class SplitSimulation {
                 clients.requestCount(),
                 false,
                 counts,
-                messages,
+                world.network().countsByName(),
                 new Coverage());
     }
 

@@ -6,6 +6,7 @@ import org.uitto.core.PeerMessage.Matched;
 import org.uitto.core.RoleState.Follower;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.RoleState.LeaderContact;
+import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
@@ -31,9 +32,16 @@ record SnapshotRules(NodeView node, RoleState state) {
     }
 
     /**
-     * Adopts a snapshot that replaces this node's diverged state. The log is correct, so the entries after it are kept.
+     * Adopts a snapshot that replaces this node's diverged or missing state. The log is correct, so the entries after it are kept.
      */
     Transition onStateFetched(StoredSnapshot snapshot) {
+        if (state instanceof Leader
+                && node.limits().compactsFirstEntry()
+                && node.log().snapshot().isEmpty()) {
+            // It may lack its initial state, and have no voter to hand over to. A state is only replaced in a follower.
+            Follower follower = new Follower(state.current(), state.commitIndex(), Optional.empty());
+            return new SnapshotRules(node, follower).onStateFetched(snapshot).timer(ElectionTimer.RESTART);
+        }
         LogPosition position = snapshot.position();
         boolean isOlder = node.log()
                 .snapshot()

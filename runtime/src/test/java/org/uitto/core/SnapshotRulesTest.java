@@ -302,6 +302,35 @@ class SnapshotRulesTest {
         assertEquals(5, node.state.commitIndex());
     }
 
+    private static SoloNode leading(boolean inheritsState) {
+        ProtocolLimits limits = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 1, 90, inheritsState);
+        SoloNode node = SoloNode.leader(3, List.of(A), log(1, 1, 2), limits);
+        node.persisted();
+        return node;
+    }
+
+    @Test
+    void aLeaderThatMayLackItsInitialStateStepsDownToAdoptAFetchedOne() {
+        SoloNode node = leading(true);
+
+        Transition transition = node.stateFetched(at(2, 3));
+
+        assertEquals(Optional.of(at(2, 3)), node.log.snapshot());
+        assertEquals(new Follower(new TermAndVote(3, Optional.of(A)), 4, Optional.empty()), node.state);
+        assertEquals(Transition.ElectionTimer.RESTART, transition.timer());
+    }
+
+    @Test
+    void anyOtherLeaderIgnoresAFetchedState() {
+        SoloNode withSnapshot = leading(true);
+        withSnapshot.snapshotSaved(at(1, 2));
+
+        for (SoloNode node : List.of(leading(false), withSnapshot)) {
+            assertEquals(List.of(), node.stateFetched(at(2, 3)).writes());
+            assertInstanceOf(RoleState.Leader.class, node.state);
+        }
+    }
+
     @Test
     void aStateIsNotReplacedByOneThatIsOlderThanTheLog() {
         SoloNode node = following(log(1, 1, 2, 2, 2), 3, 5);

@@ -142,7 +142,7 @@ final class InitialStateGate {
         }
     }
 
-    /** Turns to the next peer: a leader hands over to it, and any other member asks it for a snapshot. */
+    /** Asks the next peer for a snapshot. A leader also hands over, but must ask too: perhaps only a learner has the state. */
     void onRaftStatus(GroupStatus status) {
         if (!isClosed || !isCheckDue) {
             return;
@@ -153,7 +153,6 @@ final class InitialStateGate {
                 peers.stream().filter(status.configuration()::isVoter).toList();
         if (status.role() == GroupStatus.Role.LEADER && !voters.isEmpty()) {
             raft.tell(new RaftInput.TransferLeadership(Optional.of(voters.get(checkCount % voters.size()))));
-            return;
         }
         if (!peers.isEmpty()) {
             var self = new Participant(setup.self(), setup.consistencyCheck().contact());

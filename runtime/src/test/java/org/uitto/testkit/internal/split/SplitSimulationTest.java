@@ -27,6 +27,12 @@ class SplitSimulationTest {
         assertTrue(run(1, SHORT_SEEDS).contains("OUTCOME: DONE"));
     }
 
+    /** The only voter of the new group has no initial state, and only a learner has one. */
+    @Test
+    void aLeaderFetchesItsInitialStateFromALearner() {
+        assertTrue(run(2107, 2107).contains("OUTCOME: DONE"));
+    }
+
     @Test
     void aSeedRunsTheSameEachTime() {
         assertEquals(SplitSimulation.run(1).traceHash(), SplitSimulation.run(1).traceHash());

@@ -113,7 +113,7 @@ final class EntityTypeRouter {
         layout = next;
         router.reroute(proxies(next));
         next.pending()
-                .filter(split -> next.ownerNumberBound() > previous.ownerNumberBound())
+                .filter(split -> split.isEffective() && next.ownerNumberBound() > previous.ownerNumberBound())
                 .ifPresent(this::connect);
         if (!next.splits().isEmpty() && !isChecking) {
             isChecking = true;

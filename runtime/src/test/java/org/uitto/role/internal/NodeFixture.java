@@ -78,6 +78,7 @@ final class NodeFixture implements AutoCloseable {
     private final List<NodeId> voters;
     private final AtomicLong nowNanos = new AtomicLong();
     private Duration quiesceAfter = Duration.ZERO;
+    private boolean inheritsState;
     private ActorRef<RaftInput> node;
 
     NodeFixture(NodeId... voters) {
@@ -103,6 +104,12 @@ final class NodeFixture implements AutoCloseable {
     /** Becomes quiescent after so long. */
     NodeFixture quiescingAfter(Duration duration) {
         quiesceAfter = duration;
+        return this;
+    }
+
+    /** Sets whether the group has an initial state that is not in its log, as after a split. */
+    NodeFixture inheritingState(boolean inherits) {
+        inheritsState = inherits;
         return this;
     }
 
@@ -165,7 +172,8 @@ final class NodeFixture implements AutoCloseable {
                         halted.set(reason);
                     }
                 },
-                index -> true);
+                index -> true,
+                inheritsState);
         node = kit.spawn(setup.behavior());
         return this;
     }

@@ -11,11 +11,15 @@ import static org.uitto.role.internal.NodeFixture.TIMEOUT;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.AppendEntriesReply;
+import org.uitto.core.PeerMessage.Conflict;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.HeartbeatReply;
 import org.uitto.core.PeerMessage.Matched;
@@ -23,11 +27,13 @@ import org.uitto.core.PeerMessage.RequestPreVote;
 import org.uitto.core.PeerMessage.RequestPreVoteReply;
 import org.uitto.core.PeerMessage.RequestVote;
 import org.uitto.core.PeerMessage.RequestVoteReply;
+import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.Started;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
+import org.uitto.log.Member;
 import org.uitto.log.Payloads;
 import org.uitto.log.TermAndVote;
 import org.uitto.role.DiskStatus;
@@ -84,6 +90,37 @@ class NodeTest {
         fixture.stateMachine.expectMessageClass(LeaderChanged.class, TIMEOUT);
         fixture.stateMachine.expectMessageClass(LeadershipGained.class, TIMEOUT);
         return fixture;
+    }
+
+    private static EntryBatch configuration(long index, Configuration members) {
+        return new EntryBatch(new LogPosition(1, index), Payloads.single(EntryKind.CONFIGURATION, members.toBytes()));
+    }
+
+    /** A former voter has the log from its start, so it could catch up and be promoted without having the state. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLearnerWithoutASnapshotAcknowledgesOnlyIfTheLogDeterminesTheState(boolean inheritsState) {
+        try (NodeFixture fixture = new NodeFixture(A, B, C)
+                .inheritingState(inheritsState)
+                .withStored()
+                .start()
+                .recovered()) {
+            Configuration others = Configuration.of(List.of(B, C));
+            fixture.receive(1, append(1, LogPosition.ZERO, entry(1, 1), configuration(2, others)));
+            assertEquals(new Matched(2), fixture.sent(AppendEntriesReply.class).outcome());
+
+            Configuration readded = others.withLearners(Map.of(A, Member.at("a:1")));
+            fixture.receive(1, append(1, new LogPosition(1, 2), configuration(3, readded)));
+            fixture.receive(1, append(1, new LogPosition(1, 9), entry(1, 10)));
+
+            if (!inheritsState) {
+                assertEquals(
+                        new Matched(3), fixture.sent(AppendEntriesReply.class).outcome());
+            }
+            assertInstanceOf(
+                    Conflict.class, fixture.sent(AppendEntriesReply.class).outcome());
+            assertEquals(3, fixture.status().log().durableIndex());
+        }
     }
 
     @Test

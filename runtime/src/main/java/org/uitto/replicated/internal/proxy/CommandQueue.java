@@ -52,6 +52,7 @@ final class CommandQueue {
     private Route routeOfSent = Route.DIRECT;
 
     private long latestTerm;
+    private boolean wasLeaderUnready;
     private long nextNumber = 1;
     private long nextAttempt = 1;
 
@@ -267,10 +268,16 @@ final class CommandQueue {
                         + " (uitto.sessions.expire-after, uitto.sessions.max-count)"));
     }
 
+    /** Handles a report that {@code term} has no leader that serves, as when the leader still waits for its state. */
+    void onNoLeader(long term) {
+        wasLeaderUnready |= term == latestTerm;
+    }
+
     /** Handles a new leader of {@code term}: requeues the commands that were sent to earlier leaders. */
     void onLeader(long term) {
-        if (term > latestTerm) {
+        if (term > latestTerm || wasLeaderUnready) {
             latestTerm = term;
+            wasLeaderUnready = false;
             sessionRequest.reset();
         }
         requeue(recallIf(batch -> batch.term() < term));

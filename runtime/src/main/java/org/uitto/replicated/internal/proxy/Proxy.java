@@ -465,6 +465,8 @@ public final class Proxy extends AbstractBehavior<Object> {
             commands.onLeader(info.term());
             flushStreams();
             scheduleFlush();
+        } else {
+            commands.onNoLeader(info.term());
         }
     }
 

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.log.NodeId;
@@ -13,6 +15,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
+import org.uitto.replicated.internal.state.Snapshotter;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.StateMachineNotification;
@@ -27,7 +30,8 @@ import org.uitto.role.internal.StateMachineNotification.TransferBegun;
 
 /**
  * Keeps a replica whose group inherits its initial state from applying entries or leading until it has that state, or a
- * snapshot. If neither arrives, it fetches a snapshot from a peer. See {@code docs/internals/mechanisms/splitting.md}.
+ * snapshot. If neither arrives, it fetches a snapshot from a peer. A learner that has the state takes a snapshot, because it
+ * acknowledges no entries without one. See {@code docs/internals/mechanisms/splitting.md}.
  * It stays closed in a replica that has started {@linkplain ReplicaSetup#isStateless without its state}. Not thread-safe.
  */
 final class InitialStateGate {
@@ -40,11 +44,13 @@ final class InitialStateGate {
     private final ActorContext<ReplicaInput> context;
     private final ActorRef<RaftInput> raft;
     private final Runnable requestRaftStatus;
+    private final Snapshotter snapshots;
 
     /** The commits, and the notices of the current leadership, in their original order. */
     private final List<StateMachineNotification> deferred = new ArrayList<>();
 
     private boolean isClosed;
+    private boolean hasSnapshot;
     private boolean isCheckDue;
     private int checkCount;
 
@@ -57,8 +63,10 @@ final class InitialStateGate {
             Object behavior,
             ActorContext<ReplicaInput> context,
             ActorRef<RaftInput> raft,
-            Runnable requestRaftStatus) {
+            Runnable requestRaftStatus,
+            Snapshotter snapshots) {
         this.setup = setup;
+        this.snapshots = snapshots;
         this.context = context;
         this.raft = raft;
         this.requestRaftStatus = requestRaftStatus;
@@ -133,22 +141,35 @@ final class InitialStateGate {
     }
 
     void onCheck() {
-        if (isClosed && !isStateless()) {
+        if (!hasSnapshot && !isStateless()) {
             scheduleCheck();
-            if (!deferred.isEmpty() && ++checkCount > PASSIVE_CHECKS) {
+            if (!isClosed || (!deferred.isEmpty() && ++checkCount > PASSIVE_CHECKS)) {
                 isCheckDue = true;
                 requestRaftStatus.run();
             }
         }
     }
 
-    /** Asks the next peer for a snapshot. A leader also hands over, but must ask too: perhaps only a learner has the state. */
     void onRaftStatus(GroupStatus status) {
-        if (!isClosed || !isCheckDue) {
+        if (!isCheckDue) {
             return;
         }
         isCheckDue = false;
-        List<NodeId> peers = List.copyOf(status.configuration().peersOf(setup.self()));
+        if (isClosed) {
+            turnToNextPeer(status);
+        } else if (status.log().snapshot().isPresent()) {
+            hasSnapshot = true;
+        } else if (!status.configuration().isVoter(setup.self())) {
+            snapshots.request(context.getSystem().ignoreRef());
+        }
+    }
+
+    /** Asks a peer for a snapshot. A leader also hands over, but must ask too: perhaps only a learner has the state. */
+    private void turnToNextPeer(GroupStatus status) {
+        Set<NodeId> known = new TreeSet<>(status.configuration().peersOf(setup.self()));
+        // The configuration of a learner that acknowledges nothing can be outdated.
+        status.leader().filter(leader -> !leader.equals(setup.self())).ifPresent(known::add);
+        List<NodeId> peers = List.copyOf(known);
         List<NodeId> voters =
                 peers.stream().filter(status.configuration()::isVoter).toList();
         if (status.role() == GroupStatus.Role.LEADER && !voters.isEmpty()) {

@@ -177,7 +177,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.outdatedLeader = new OldVersionLeaderStepDown(setup.self(), applied, raft, context);
         this.repair = newStateRepair(context);
         Runnable requestRaftStatus = () -> raft.tell(new GetStatus(raftStatus));
-        this.gate = new InitialStateGate(setup, behavior, context, raft, requestRaftStatus);
+        this.gate = new InitialStateGate(setup, behavior, context, raft, requestRaftStatus, snapshots);
         this.reads = newReadEndpoint(overloaded);
         this.statuses =
                 new StatusReporter<>(context, requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory);

@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -85,6 +86,9 @@ final class ProxyHarness implements AutoCloseable {
     private volatile long sessionOnOffer = 70;
     private final AtomicLong nowNanos =
             new AtomicLong(-7_000_000_000L); // The origin is arbitrary, and may be negative.
+
+    /** The number of session requests that are answered as by a leader of term 1 that does not serve yet. */
+    final AtomicInteger sessionRefusals = new AtomicInteger();
 
     /** Whether the replicas are in the proxy's process. */
     volatile boolean isLocal;
@@ -159,7 +163,11 @@ final class ProxyHarness implements AutoCloseable {
         received.put(contact, inputs);
         replicas.put(contact, kit.spawn(Behaviors.receiveMessage(input -> {
             if (input instanceof OpenSession request) {
-                request.proxy().tell(new SessionOpened(sessionOnOffer));
+                request.proxy()
+                        .tell(
+                                sessionRefusals.getAndDecrement() > 0
+                                        ? new LeaderInfo(1, Optional.empty(), List.of())
+                                        : new SessionOpened(sessionOnOffer));
             } else {
                 inputs.add(input);
             }

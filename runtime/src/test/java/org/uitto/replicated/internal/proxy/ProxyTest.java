@@ -235,6 +235,21 @@ class ProxyTest {
     }
 
     @Test
+    void requestsItsSessionAgainAsSoonAsTheLeaderServes() {
+        harness.sessionRefusals.set(1);
+        harness.announceLeader(1, "x");
+        harness.tell("one");
+
+        harness.kit.createTestProbe().awaitAssert(ProxyHarness.TIMEOUT, () -> {
+            harness.announceLeader(1, "x"); // The proxy's clock stands still, so no backoff ends.
+            assertEquals(-1, harness.sessionRefusals.get());
+            return true;
+        });
+
+        assertEquals(List.of("one"), words(harness.batchAt("x")));
+    }
+
+    @Test
     void replacesAnExpiredSessionAndResendsUnhandledCommands() throws Exception {
         harness.announceLeader(1, "x");
         CompletableFuture<String> reply = harness.say("one");

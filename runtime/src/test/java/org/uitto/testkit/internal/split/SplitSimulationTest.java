@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Splits keep the invariants under faults. A run throws at its first violation. */
 class SplitSimulationTest {
@@ -27,10 +29,15 @@ class SplitSimulationTest {
         assertTrue(run(1, SHORT_SEEDS).contains("OUTCOME: DONE"));
     }
 
-    /** The only voter of the new group has no initial state, and only a learner has one. */
-    @Test
-    void aLeaderFetchesItsInitialStateFromALearner() {
-        assertTrue(run(2107, 2107).contains("OUTCOME: DONE"));
+    /**
+     * Seeds that have found bugs: voters without the state replaced those that had it (1774, 2107), and a proxy backed off from
+     * a new group before its cut (2284, 2889, 5212).
+     */
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(longs = {1774, 2107, 2284, 2889, 5212})
+    void seedsThatFailedKeepTheInvariants(long seed) {
+        assertTrue(run(seed, seed).contains("OUTCOME: DONE"));
     }
 
     @Test

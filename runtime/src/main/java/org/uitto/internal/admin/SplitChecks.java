@@ -47,7 +47,7 @@ public final class SplitChecks {
     public enum Participation {
         /** It is a member and knows the leader, so it learns of all commits. */
         FOLLOWING,
-        /** It is a member according to its log, but knows no leader. */
+        /** It is a member according to its log, but knows no leader, or is rejoining. */
         LEADERLESS,
         NONE
     }
@@ -69,8 +69,13 @@ public final class SplitChecks {
     public CompletionStage<Participation> participation(String group) {
         return groups.local(group)
                 .thenApply(status -> status.filter(own -> own.configuration().isMember(own.node()))
-                        .map(own -> own.leader().isPresent() ? Participation.FOLLOWING : Participation.LEADERLESS)
+                        .map(own -> isFollowing(own) ? Participation.FOLLOWING : Participation.LEADERLESS)
                         .orElse(Participation.NONE));
+    }
+
+    /** A rejoining node remembers its last leader forever, even if it was removed before it received any entry. */
+    private static boolean isFollowing(GroupStatus own) {
+        return own.leader().isPresent() && own.role() != GroupStatus.Role.NEWCOMER;
     }
 
     /**

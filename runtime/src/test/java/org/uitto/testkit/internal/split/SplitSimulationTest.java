@@ -30,12 +30,12 @@ class SplitSimulationTest {
     }
 
     /**
-     * Seeds that have found bugs: voters without the state replaced those that had it (1774, 2107), and a proxy backed off from
-     * a new group before its cut (2284, 2889, 5212).
+     * Seeds that have found bugs: voters without the state replaced those that had it (1774, 2107), a proxy backed off from
+     * a new group before its cut (2284, 2889, 5212), and a node that was removed while it rejoined missed all later splits (9922).
      */
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(longs = {1774, 2107, 2284, 2889, 5212})
+    @ValueSource(longs = {1774, 2107, 2284, 2889, 5212, 9922})
     void seedsThatFailedKeepTheInvariants(long seed) {
         assertTrue(run(seed, seed).contains("OUTCOME: DONE"));
     }

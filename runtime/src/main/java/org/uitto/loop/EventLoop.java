@@ -1,6 +1,7 @@
 package org.uitto.loop;
 
 import java.nio.channels.Selector;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -49,12 +50,18 @@ final class EventLoop {
     private final BlockContext blockContext = new ThreadHandover();
     private final ThreadFactory threadFactory;
     private final Executor fallbackPoller;
+    private final long busyPollNanos;
     private int users;
     private volatile Thread loopThread = NO_THREAD;
     private volatile Optional<Selector> knownSelector = Optional.empty();
     private volatile boolean isPollingItself;
 
-    EventLoop(ThreadFactory threadFactory) {
+    /** The time at which busy polling ends. Only the loop's thread writes it. */
+    private volatile long busyUntilNanos = System.nanoTime();
+
+    /** @param busyPoll the time after the last task during which polls do not wait; zero if they always do */
+    EventLoop(ThreadFactory threadFactory, Duration busyPoll) {
+        this.busyPollNanos = busyPoll.toNanos();
         this.threadFactory = threadFactory;
         this.fallbackPoller = new ThreadPoolExecutor(
                 0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threadFactory);
@@ -143,20 +150,26 @@ final class EventLoop {
     private void run() {
         Thread current = Thread.currentThread();
         while (loopThread == current) {
-            runTasks(current);
+            if (runTasks(current) > 0 && busyPollNanos > 0) {
+                busyUntilNanos = System.nanoTime() + busyPollNanos;
+            }
             if (loopThread == current) {
                 pollOrPark(current);
             }
         }
     }
 
-    private void runTasks(Thread current) {
-        for (int done = 0; done < TASKS_BETWEEN_POLLS && loopThread == current; done++) {
+    /** Returns the number of tasks that have run. */
+    private int runTasks(Thread current) {
+        int done = 0;
+        while (done < TASKS_BETWEEN_POLLS && loopThread == current) {
             boolean isPriorityTurn = done % 2 == 0;
             if (!runNext(isPriorityTurn ? priorityTasks : tasks) && !runNext(isPriorityTurn ? tasks : priorityTasks)) {
-                return;
+                break;
             }
+            done++;
         }
+        return done;
     }
 
     private static boolean runNext(Queue<Runnable> queue) {
@@ -167,12 +180,16 @@ final class EventLoop {
         return task != null;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding affects only speed.
     private void pollOrPark(Thread current) {
         Runnable poll = polls.poll();
         Runnable wake = poll == null ? () -> LockSupport.unpark(current) : knownSelector.orElseThrow()::wakeup;
         wakeup.set(wake);
         if (!tasks.isEmpty() || !priorityTasks.isEmpty() || (poll == null && !polls.isEmpty())) {
             wake.run(); // Work arrived before the wakeup action was set, so the wait must return at once.
+        } else if (busyPollNanos > 0 && System.nanoTime() - busyUntilNanos < 0) {
+            Thread.yield(); // Keeps the core awake without delaying a thread that has work.
+            wake.run();
         }
         if (poll == null) {
             LockSupport.park(this);

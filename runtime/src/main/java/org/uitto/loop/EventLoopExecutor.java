@@ -2,6 +2,7 @@ package org.uitto.loop;
 
 import com.typesafe.config.Config;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +41,8 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
     private static EventLoop loopFor(DispatcherPrerequisites prerequisites) {
         synchronized (LOOPS) {
             return loopOf(prerequisites.settings()).orElseGet(() -> {
-                EventLoop loop = new EventLoop(prerequisites.threadFactory());
+                Duration busyPoll = prerequisites.settings().config().getDuration("uitto.event-loop.busy-poll");
+                EventLoop loop = new EventLoop(prerequisites.threadFactory(), busyPoll);
                 LOOPS.put(prerequisites.settings(), new WeakReference<>(loop));
                 return loop;
             });

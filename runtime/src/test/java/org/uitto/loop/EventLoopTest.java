@@ -44,20 +44,25 @@ class EventLoopTest {
     /** One permit for each socket that a poll has found ready. */
     private final Semaphore ready = new Semaphore(0);
 
+    /** One permit for each poll that has returned. */
+    private final Semaphore polled = new Semaphore(0);
+
     private EventLoop loop;
     private Selector selector;
 
     @BeforeEach
     void start() throws IOException {
-        loop = new EventLoop(body -> {
-            Thread thread = new Thread(body, "tested");
-            thread.setDaemon(true);
-            thread.setUncaughtExceptionHandler((t, e) -> uncaught.add(e));
-            started.add(thread);
-            return thread;
-        });
+        loop = new EventLoop(this::newThread, Duration.ZERO);
         selector = Selector.open();
         loop.join();
+    }
+
+    private Thread newThread(Runnable body) {
+        Thread thread = new Thread(body, "tested");
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((t, e) -> uncaught.add(e));
+        started.add(thread);
+        return thread;
     }
 
     @AfterEach
@@ -99,6 +104,34 @@ class EventLoopTest {
         List<Integer> inOrder = IntStream.range(0, each).boxed().toList();
         ran.forEach(mine -> assertEquals(inOrder, mine));
         assertEquals(1, ranOn.stream().distinct().count());
+    }
+
+    private void useBusyPoll(Duration duration) {
+        loop.leave();
+        loop = new EventLoop(this::newThread, duration);
+        loop.join();
+    }
+
+    @Test
+    void pollsDoNotWaitDuringBusyPolling() throws InterruptedException {
+        useBusyPoll(FOR_EVER);
+        runAndAwait(() -> {});
+        startPolling();
+
+        assertTrue(polled.tryAcquire(100, TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void theLoopSleepsAfterBusyPolling() throws Exception {
+        useBusyPoll(Duration.ofMillis(5));
+        startPolling();
+        runAndAwait(() -> {});
+
+        while (polled.tryAcquire(200, TimeUnit.MILLISECONDS)) { // Bounded by the test's timeout.
+            polled.drainPermits();
+        }
+
+        assertSeesASocketThatIsReady();
     }
 
     @Test
@@ -297,6 +330,7 @@ class EventLoopTest {
                             key.interestOps(0);
                             ready.release();
                         });
+                        polled.release();
                         loop.executePoll(this);
                     }
                 } catch (IOException e) {

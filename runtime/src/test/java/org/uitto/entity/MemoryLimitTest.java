@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -51,6 +52,8 @@ class MemoryLimitTest {
 
     /** More lines than the comparison of two states visits, so that their serialized sizes decide. */
     private static final int MANY = 15_000;
+
+    private static final int BALLAST_ARRAY_BYTES = 100_000;
 
     /** Sets the number of lines, or only reads it if {@code count} is negative. */
     record Resize(int count, boolean isExempt, ActorRef<Integer> replyTo) implements KryoSerializable {}
@@ -154,7 +157,7 @@ class MemoryLimitTest {
         System.gc();
         long livePercent = (runtime.totalMemory() - runtime.freeMemory()) * 100 / runtime.maxMemory();
         start("a", "off");
-        start("b", livePercent + 6 + "%");
+        start("b", livePercent + 10 + "%");
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         UittoMetrics.bind(cluster.system("b"), meters);
         List<Target> targets = List.of(actor("single"), entity(LISTS, "1"), actor("durable"), entity(DURABLE, "1"));
@@ -169,10 +172,7 @@ class MemoryLimitTest {
             });
         }
 
-        while (ballast.size() * 100_000L < runtime.maxMemory() / 100 * 10) {
-            ballast.add(new byte[100_000]);
-        }
-        System.gc();
+        fillHeapUntil(() -> meters.get("uitto.node.memory.full").gauge().value() == 1);
         for (String group : GROUPS) {
             await(() -> status(group).memoryLimit().isPresent());
         }
@@ -202,6 +202,19 @@ class MemoryLimitTest {
 
         for (Target target : targets) {
             assertEquals(100, target.resize(100));
+        }
+    }
+
+    /** No fixed amount is enough, because the objects of earlier tests in this process can be freed at any time. */
+    private void fillHeapUntil(BooleanSupplier isFull) throws InterruptedException {
+        int arraysPerPercent = (int) (Runtime.getRuntime().maxMemory() / 100 / BALLAST_ARRAY_BYTES);
+        for (int percent = 0; !isFull.getAsBoolean(); percent += 2) {
+            assertTrue(percent < 50, "The limit is not reached with half of the heap filled");
+            while (ballast.size() < (percent + 2) * arraysPerPercent) {
+                ballast.add(new byte[BALLAST_ARRAY_BYTES]);
+            }
+            System.gc();
+            Thread.sleep(250); // The node samples the heap every 100 ms.
         }
     }
 

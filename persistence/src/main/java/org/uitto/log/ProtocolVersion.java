@@ -15,8 +15,11 @@ public final class ProtocolVersion {
     /** Uitto 0.2: class schemas in messages, chunked messages, and states of any size. */
     public static final int SECOND = 2;
 
-    /** The formats that were added after Uitto 0.2. */
+    /** Uitto 0.3: splits, erasure, failed entities and message batches. */
     public static final int THIRD = 3;
+
+    /** The formats that were added after Uitto 0.3. */
+    public static final int FOURTH = 4;
 
     /** The latest version that this node supports. */
     public static final int PRESENT = THIRD;

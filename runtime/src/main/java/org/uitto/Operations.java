@@ -40,6 +40,7 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
+import org.uitto.replicated.internal.proxy.UndeliveredCommands;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.tls.Certificates;
@@ -188,6 +189,14 @@ public final class Operations {
      */
     public Map<String, Long> overloads() {
         return OverloadCounters.in(system);
+    }
+
+    /**
+     * Returns how many commands that were sent with {@code tell} have failed in this actor system since it started: they were rejected or
+     * given up, or their outcome is unknown. Each is also published as a dead letter.
+     */
+    public long undeliveredCommands() {
+        return UndeliveredCommands.get(system).count();
     }
 
     /**

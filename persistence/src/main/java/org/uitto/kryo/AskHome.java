@@ -111,7 +111,8 @@ public final class AskHome {
         return isAsk(ref.path()) ? ASK + ref.path().name() : home.get().numbered(ref, inFull);
     }
 
-    private static boolean isAsk(ActorPath path) {
+    /** Returns whether {@code path} is that of the temporary actor of an ask. */
+    public static boolean isAsk(ActorPath path) {
         return path.parent().name().equals(TEMP) && path.parent().parent() instanceof RootActorPath;
     }
 

@@ -105,6 +105,14 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     @Override
+    public @Nullable String addresseeOf(Object command) {
+        if (command instanceof ShardingEnvelope<?> envelope) {
+            return envelope.entityId();
+        }
+        return command instanceof Ring<?> fired ? fired.entityId() : null;
+    }
+
+    @Override
     public Impact impactOf(Object event) {
         if (event instanceof EntityEvent.Erased) {
             return Impact.ERASES;

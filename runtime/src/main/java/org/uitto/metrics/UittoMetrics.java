@@ -40,7 +40,7 @@ public final class UittoMetrics implements AutoCloseable {
      * Registers the meters of this node, and those of each group while the node hosts it. They are removed when the
      * actor system terminates.
      *
-     * @param system a node, or a client, which has only the overload counters
+     * @param system a node, or a client, which has only the counters of overloads and undelivered commands
      * @return a handle that removes the meters earlier when closed
      */
     public static UittoMetrics bind(ActorSystem<?> system, MeterRegistry registry) {
@@ -62,6 +62,11 @@ public final class UittoMetrics implements AutoCloseable {
         MetricsObserver observer = new MetricsObserver(
                 latencyNanos -> node.ifPresent(known -> known.recordCommit(latencyNanos)), System::nanoTime);
         node.ifPresent(known -> known.registerEntryCounter(observer));
+        Meters common = meters.withSameTags();
+        common.counter(
+                "uitto.node.undelivered.commands",
+                "Commands sent with tell that failed, and were published as dead letters",
+                operations::undeliveredCommands);
         CompletableFuture<Boolean> removed = new CompletableFuture<>();
         // On the Raft dispatcher, the meters keep working even if the application's handlers block all of their
         // threads.
@@ -70,11 +75,7 @@ public final class UittoMetrics implements AutoCloseable {
                         operations,
                         node,
                         new GroupMeterRegistry(
-                                meters.withSameTags(),
-                                isClient,
-                                observer,
-                                new RoleGauges(operations.expectedVoters()),
-                                maxGroups),
+                                common, isClient, observer, new RoleGauges(operations.expectedVoters()), maxGroups),
                         interval,
                         () -> removed.complete(true)),
                 "uitto-metrics-" + COUNT.incrementAndGet(),

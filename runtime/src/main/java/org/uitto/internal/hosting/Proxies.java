@@ -23,6 +23,7 @@ import org.uitto.replicated.internal.proxy.Proxy;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.replicated.internal.proxy.ProxyLimits;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
+import org.uitto.replicated.internal.proxy.ShutdownDrain;
 import org.uitto.tls.Certificates;
 
 /** The proxies of this actor system: one for each replicated actor, created on first use. Thread-safe. */
@@ -44,6 +45,7 @@ public final class Proxies {
         this.settings = settings;
         this.criticalActors = criticalActors;
         this.reachability = newProbe(adminClient);
+        ShutdownDrain.get(system).register(proxies.values());
     }
 
     /**

@@ -34,7 +34,7 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
  * that collects messages while a handler runs on the calling thread.
  */
 @SuppressWarnings("ReferenceEquality") // A part without references is the identical object.
-final class HeldReplies {
+public final class HeldReplies {
     private static final Logger LOG = LoggerFactory.getLogger(HeldReplies.class);
 
     /** The nesting of classes up to which a command is searched for references. */
@@ -62,7 +62,7 @@ final class HeldReplies {
 
         @Override
         public void accept(State state) {
-            held.target.tell(held.message);
+            send(held.target, held.message);
         }
     }
 
@@ -71,6 +71,12 @@ final class HeldReplies {
         boolean isOpen;
         boolean sendsImmediately;
         int heldCount;
+
+        /** The ask of the command whose side effect is running, and whether it has its one message. */
+        @Nullable
+        ActorRef<Object> ask;
+
+        boolean isAskAnswered;
     }
 
     /** The parts of a class that can hold an actor reference. */
@@ -103,7 +109,7 @@ final class HeldReplies {
                         original, Objects.requireNonNull(message, "A command handler sent null as a message")));
             }
             if (!outbox.isOpen || outbox.sendsImmediately) {
-                original.tell(message);
+                send(original, message);
             }
         }
     }
@@ -142,6 +148,36 @@ final class HeldReplies {
         }
     }
 
+    /**
+     * Runs a side effect of a command that {@code ask} waits for. An ask takes the first message that is sent to it, which a direct one must
+     * not overtake.
+     *
+     * @param isAnswered whether a message was sent to the ask before, so that further ones are dropped
+     * @return whether one has been sent now
+     */
+    public static boolean runForAsk(ActorRef<Object> ask, boolean isAnswered, Runnable sideEffect) {
+        Outbox outbox = OUTBOX.get();
+        outbox.ask = ask;
+        outbox.isAskAnswered = isAnswered;
+        try {
+            sideEffect.run();
+            return outbox.isAskAnswered;
+        } finally {
+            outbox.ask = null;
+        }
+    }
+
+    /** Sends a message from a side effect; see {@link #runForAsk}. */
+    public static void send(ActorRef<Object> target, Object message) {
+        Outbox outbox = OUTBOX.get();
+        if (target != outbox.ask) {
+            target.tell(message);
+        } else if (!outbox.isAskAnswered) {
+            target.tell(message);
+            outbox.isAskAnswered = true;
+        }
+    }
+
     /** Returns the reference of the command that {@code ref} replaces. Comparing the two would register the path of an ask. */
     static ActorRef<Object> unwrap(ActorRef<Object> ref) {
         return ref instanceof HeldRef held ? held.original : ref;
@@ -154,8 +190,8 @@ final class HeldReplies {
     }
 
     /**
-     * A single message to a target is treated as its reply. Several are all sent directly, because a reply through the
-     * proxy could be overtaken.
+     * A single message to a target is treated as its reply. Several are all sent directly, which keeps their order
+     * without a round trip to the proxy.
      */
     private static <State> List<PostCommitSideEffect<State>> stepsFor(
             List<HeldMessage> held, List<PostCommitSideEffect<State>> own) {

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -41,6 +42,11 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     @Override
     public List<Class<?>> hostedClasses() {
         return behavior instanceof NestedBehaviorHost host ? host.hostedClasses() : List.of();
+    }
+
+    @Override
+    public @Nullable String addresseeOf(Object command) {
+        return behavior instanceof NestedBehaviorHost host ? host.addresseeOf(command) : null;
     }
 
     @Override

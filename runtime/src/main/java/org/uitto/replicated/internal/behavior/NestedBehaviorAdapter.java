@@ -194,7 +194,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         host.additionalEvent(after).ifPresent(events::add);
         List<PostCommitSideEffect<State>> ownSteps = Inside.steps(effect);
         List<PostCommitSideEffect<W>> steps = new ArrayList<>(ownSteps.size() + 1);
-        first.ifPresent(run -> steps.add(new PostCommitSideEffect.Run<>(hostState -> run.run())));
+        first.ifPresent(run -> steps.add(new PostCommitSideEffect.Run<>(hostState -> run.run(), true)));
         for (PostCommitSideEffect<State> step : ownSteps) {
             steps.add(wrap(step, after, sequenceNr, host));
         }
@@ -216,7 +216,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         } else if (step instanceof PostCommitSideEffect.Unhandled<State> unhandled) {
             return new PostCommitSideEffect.Unhandled<>(unhandled.reason());
         }
-        return new PostCommitSideEffect.Run<>(hostState -> host.stop());
+        return new PostCommitSideEffect.Run<>(hostState -> host.stop(), true);
     }
 
     /**

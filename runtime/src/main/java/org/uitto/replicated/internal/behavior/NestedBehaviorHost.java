@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
@@ -19,6 +20,11 @@ import org.uitto.role.internal.AgreedProtocolVersion;
 public interface NestedBehaviorHost {
     /** Returns the classes of the hosted behaviors and of their states. */
     List<Class<?>> hostedClasses();
+
+    /** Returns the id of the only hosted behavior whose state {@code command} reads or changes; null if there is no such single one. */
+    default @Nullable String addresseeOf(Object command) {
+        return null;
+    }
 
     /** Returns the guard of the behaviors that it runs; empty if it leaves them unguarded. */
     default Optional<MutableStateCopier> guard() {

@@ -7,8 +7,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** A side effect that runs once an effect is committed. */
 public sealed interface PostCommitSideEffect<State> {
-    /** Runs {@code callback}. */
-    record Run<State>(Consumer<State> callback) implements PostCommitSideEffect<State> {}
+    /**
+     * Runs {@code callback}.
+     *
+     * @param isRepeatable whether each leader may run it, so that it needs no log entry
+     */
+    record Run<State>(Consumer<State> callback, boolean isRepeatable) implements PostCommitSideEffect<State> {
+        /** Creates a step that runs at most once. */
+        public Run(Consumer<State> callback) {
+            this(callback, false);
+        }
+    }
 
     /** Sends {@code replyTo} the reply that {@code message} computes from the state. */
     record Reply<State>(ActorRef<Object> replyTo, Function<State, Object> message)
@@ -22,6 +31,6 @@ public sealed interface PostCommitSideEffect<State> {
     /** Stops the replica. */
     record Stop<State>() implements PostCommitSideEffect<State> {}
 
-    /** Fails the sender's ask, unless another step replies to it. */
+    /** Rejects the command, unless another step replies to it. */
     record Unhandled<State>(String reason) implements PostCommitSideEffect<State> {}
 }

@@ -142,11 +142,18 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
     /** The commands of this attempt were not handled, because their session has expired or never existed. */
     record SessionUnknown(long attempt) implements FromReplica {}
 
+    /**
+     * Asks for a {@link ReplicaInput.Acknowledgement} now, and after each progress until command {@code number} is complete.
+     *
+     * @param term the term of the leader that asks
+     * @param holdsEffects whether side effects wait for it
+     */
+    record RequestAcknowledgement(long term, long session, long number, boolean holdsEffects) implements FromReplica {}
+
     /** The result of one command. */
     sealed interface CommandResult {
         /**
-         * Marks a result that is valid for every attempt, because the command has taken effect, which happens only
-         * once.
+         * Marks a result that is valid for every attempt, because it is committed.
          */
         long ANY_ATTEMPT = 0;
 

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.protocol;
 
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -39,11 +40,12 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      *
      * @param session the proxy's session
      * @param term the term of the intended leader; a delayed batch must not be handled by a later leader
-     * @param attempt the sequence number of this batch; a leader handles a session's batches only in this order
+     * @param attempt the sequence number of this batch
      * @param firstNumber the sequence number of the first command; the others follow consecutively
      * @param firstUnanswered the lowest sequence number that still awaits a reply; at most {@code firstNumber}
      * @param isRetry whether any of the commands may have been handled before
      * @param acceptsChunks whether the proxy accepts chunked replies
+     * @param acknowledges whether the proxy answers a {@link ProxyInput.RequestAcknowledgement}; implies {@code acceptsChunks}
      */
     record BatchHeader(
             long session,
@@ -52,16 +54,26 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
             long firstNumber,
             long firstUnanswered,
             boolean isRetry,
-            boolean acceptsChunks) {
+            boolean acceptsChunks,
+            boolean acknowledges) {
         /** The maximum distance from a proxy's oldest pending command to its newest. Replicas keep this many replies. */
         public static final int MAX_AHEAD = 1 << 16;
 
         /** Creates the header of a 0.1 proxy, which does not support chunking. */
         public BatchHeader(
                 long session, long term, long attempt, long firstNumber, long firstUnanswered, boolean isRetry) {
-            this(session, term, attempt, firstNumber, firstUnanswered, isRetry, false);
+            this(session, term, attempt, firstNumber, firstUnanswered, isRetry, false, false);
         }
     }
+
+    /** Reports that the proxy of {@code session} has delivered the replies to all commands below {@code firstUnanswered}. */
+    record Acknowledgement(long session, long firstUnanswered) implements ReplicaInput {}
+
+    /** Reports that the messages of the first {@code stepCount} side effects of {@code term} have reached {@code address}. Local only. */
+    record Flushed(long term, Address address, long stepCount) implements ReplicaInput {}
+
+    /** Repeats the requests for acknowledgements and flushes. The leader of {@code term} sends it to itself. */
+    record CheckDeliveries(long term) implements ReplicaInput {}
 
     /**
      * Asks the leader for a read index that covers every write acknowledged so far. The reply is

@@ -34,8 +34,10 @@ import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
+import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Acknowledgement;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -82,6 +84,8 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int SOURCED_PAGE = 169;
     private static final int GET_ERASURE = 492;
     private static final int ERASURE_PROGRESS = 493;
+    private static final int REQUEST_ACKNOWLEDGEMENT = 497;
+    private static final int ACKNOWLEDGEMENT = 498;
 
     // Flags in the varint padding of the term of a LeaderInfo.
     private static final int ACCEPTS_CHUNKS = 1;
@@ -116,6 +120,30 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 new FunctionSerializer<>(
                         (output, unknown) -> output.writeVarLong(unknown.attempt(), true),
                         input -> new SessionUnknown(input.readVarLong(true))));
+        registrations.register(
+                RequestAcknowledgement.class,
+                REQUEST_ACKNOWLEDGEMENT,
+                new FunctionSerializer<>(
+                        (output, request) -> {
+                            output.writeVarLong(request.term(), true);
+                            output.writeVarLong(request.session(), true);
+                            output.writeVarLong(request.number(), true);
+                            output.writeBoolean(request.holdsEffects());
+                        },
+                        input -> new RequestAcknowledgement(
+                                input.readVarLong(true),
+                                input.readVarLong(true),
+                                input.readVarLong(true),
+                                input.readBoolean())));
+        registrations.register(
+                Acknowledgement.class,
+                ACKNOWLEDGEMENT,
+                new FunctionSerializer<>(
+                        (output, acknowledgement) -> {
+                            output.writeVarLong(acknowledgement.session(), true);
+                            output.writeVarLong(acknowledgement.firstUnanswered(), true);
+                        },
+                        input -> new Acknowledgement(input.readVarLong(true), input.readVarLong(true))));
         registrations.register(
                 GetReadIndex.class,
                 GET_READ_INDEX,
@@ -346,16 +374,16 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         BatchHeader header = batch.header();
         output.writeVarLong(header.session(), true);
         output.writeVarLong(header.term(), true);
-        writeAttempt(output, header.attempt(), header.acceptsChunks());
+        writeAttempt(output, header.attempt(), header.acceptsChunks(), header.acknowledges());
         output.writeVarLong(header.firstNumber(), true);
         output.writeVarLong(header.firstNumber() - header.firstUnanswered(), true);
         output.writeBoolean(header.isRetry());
         writePayload(output, batch.payload());
     }
 
-    /** The chunking flag is hidden in the varint's padding, which 0.1 ignores. */
-    private static void writeAttempt(Output output, long attempt, boolean acceptsChunks) {
-        new NotedNumber(attempt, acceptsChunks ? 1 : 0).write(output);
+    /** The proxy's capabilities are the length of the varint's padding. Uitto 0.1 ignores it, and 0.2 and 0.3 compare it with 0. */
+    private static void writeAttempt(Output output, long attempt, boolean acceptsChunks, boolean acknowledges) {
+        new NotedNumber(attempt, acknowledges ? 2 : acceptsChunks ? 1 : 0).write(output);
     }
 
     private static void writePayload(Output output, CommandPayload payload) {
@@ -369,7 +397,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
 
     private static void writeReads(Output output, ActorRefSerializer refs, ReadBatch batch) {
         refs.writeRef(output, batch.proxy());
-        writeAttempt(output, batch.attempt(), batch.acceptsChunks());
+        writeAttempt(output, batch.attempt(), batch.acceptsChunks(), false);
         output.writeVarLong(batch.firstNumber(), true);
         output.writeVarLong(batch.minIndex(), true);
         writePayload(output, batch.payload());
@@ -420,7 +448,8 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 firstNumber,
                 firstNumber - ahead,
                 input.readBoolean(),
-                attempt.note() > 0);
+                attempt.note() > 0,
+                attempt.note() > 1);
     }
 
     private static void writeResults(Output output, KryoLimits limits, List<CommandResult> results) {

@@ -7,8 +7,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.internal.adapter.ActorRefAdapter;
+import org.apache.pekko.pattern.PromiseActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.AskHome;
 import org.uitto.replicated.Envelope;
 
 /**
@@ -17,6 +22,9 @@ import org.uitto.replicated.Envelope;
  * and fail the caller's ask.
  */
 public final class ReplyTargets {
+    /** Ends the name of the actor that is the reply-to reference of a stream's commands. */
+    public static final String STREAM_NAME = "uitto-flow";
+
     /** Extracts the reference from a command. */
     private interface Getter {
         @Nullable
@@ -62,6 +70,27 @@ public final class ReplyTargets {
     /** Returns whether the class of {@code command} has a reference that {@link #of} can find. */
     public static boolean hasReplyTo(Object command) {
         return ACCESSORS.get(unwrap(command).getClass()).isPresent();
+    }
+
+    /** Returns whether {@code ref} is the temporary actor of an ask, which accepts only its first message. */
+    public static boolean isAsk(ActorRef<?> ref) {
+        return isLocalAsk(ref) || AskHome.isAsk(ref.path());
+    }
+
+    /** Returns whether {@code ref} belongs to an ask in this process. Checks the class, because reading an ask's path would register it. */
+    public static boolean isLocalAsk(ActorRef<?> ref) {
+        return ref instanceof ActorRefAdapter<?> adapter && adapter.classicRef() instanceof PromiseActorRef;
+    }
+
+    /** Returns whether {@code ref} can observe the order and the number of its messages, unlike an ask, a stream or the ignore reference. */
+    public static boolean observesOrder(ActorRef<?> ref) {
+        if (isAsk(ref)) {
+            return false;
+        }
+        ActorPath path = ref.path();
+        return path.parent() instanceof RootActorPath
+                ? path.name().equals("user")
+                : !path.name().endsWith(STREAM_NAME);
     }
 
     /** Returns the command without its envelope. */

@@ -46,6 +46,11 @@ public final class SessionReplyCache {
         return reply.length() == EVICTED.length;
     }
 
+    /** Returns the marker of a command that was handled, but whose reply is not stored. */
+    public static byte[] evicted() {
+        return EVICTED.clone();
+    }
+
     /** Returns the lowest sequence number that the proxy may retry. */
     public long firstNumber() {
         return firstNumber;

@@ -24,6 +24,7 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.protocol.StreamedCommandResults;
 import org.uitto.replicated.internal.protocol.StreamedCommandResults.StreamResult;
 import org.uitto.text.internal.Durations;
@@ -128,6 +129,11 @@ public final class CommandFlowGraphStage<In, Command, Reply> extends GraphStage<
                     emitReplies();
                 }
             });
+        }
+
+        @Override
+        public String stageActorName() {
+            return ReplyTargets.STREAM_NAME;
         }
 
         @Override

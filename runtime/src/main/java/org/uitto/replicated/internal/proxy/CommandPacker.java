@@ -41,6 +41,7 @@ public final class CommandPacker {
     private final Map<Integer, byte[]> contexts = new HashMap<>();
 
     private int contextsBytes;
+    private int maxCount = Integer.MAX_VALUE;
 
     /**
      * Creates a packer.
@@ -71,6 +72,11 @@ public final class CommandPacker {
             commands.add(next.command());
         }
         return new Packed(chosen, new LocalCommands(commands, takeContexts()));
+    }
+
+    /** Limits the number of commands in the next batches, in addition to the settings. */
+    void limitCount(int count) {
+        maxCount = count;
     }
 
     /** Returns the size limit for a command in an unchunked message. */
@@ -144,7 +150,7 @@ public final class CommandPacker {
 
     private boolean canAddNext(ArrayDeque<PendingCommand> waiting, List<PendingCommand> chosen) {
         return !waiting.isEmpty()
-                && chosen.size() < settings.maxBatchCommands()
+                && chosen.size() < Math.min(maxCount, settings.maxBatchCommands())
                 && (chosen.isEmpty() || chosen.get(chosen.size() - 1).isFollowedBy(waiting.element()));
     }
 

@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.pieces.Route;
@@ -15,6 +18,7 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -25,11 +29,14 @@ import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 /**
  * The pending commands of one proxy: those waiting to be sent, and those in flight. Numbers them within a session
  * (thesis §6.3). After a leader change, commands without a reply are retried under the same sequence number, so that
- * each takes effect once and gets its original reply. Not thread-safe.
+ * each takes effect once and gets its original reply. Results are passed on in the order of the commands. Not thread-safe.
  */
 final class CommandQueue {
     /** The number of waiting commands at which a batch is sent without further delay. */
     private static final int EAGER_BATCH_SIZE = 1024;
+
+    /** The batch size while side effects wait for this proxy. A long queue of them on the leader would outlast retries and transfers. */
+    private static final int ACKNOWLEDGED_BATCH_SIZE = 64;
 
     private final String group;
     private final ProxySettings settings;
@@ -45,6 +52,7 @@ final class CommandQueue {
     // In sequence number order; retries come first.
     private final ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
     private final List<SentBatch> sent = new ArrayList<>();
+    private final List<PendingCommand> failedAttempts = new ArrayList<>();
     private Optional<Long> session = Optional.empty();
     private Route route = Route.DIRECT;
 
@@ -55,6 +63,9 @@ final class CommandQueue {
     private boolean wasLeaderUnready;
     private long nextNumber = 1;
     private long nextAttempt = 1;
+    private long termOfLatestLeader;
+    private long smallBatchesUntilNumber;
+    private OptionalLong lastProgressNanos = OptionalLong.empty();
 
     /**
      * Creates an empty queue.
@@ -142,7 +153,10 @@ final class CommandQueue {
             return;
         } else if (session.isPresent()) {
             latestLeader = Optional.of(leader);
+            termOfLatestLeader = term;
+            packer.limitCount(nextNumber < smallBatchesUntilNumber ? ACKNOWLEDGED_BATCH_SIZE : Integer.MAX_VALUE);
             send(leader, isLocal, term, session.get(), nowNanos);
+            packer.limitCount(Integer.MAX_VALUE);
         } else if (sessionRequest.isDue(nowNanos)) {
             sessionRequest.attempted(nowNanos);
             route.tell(leader, new OpenSession(returnAddress), 0);
@@ -171,9 +185,15 @@ final class CommandQueue {
                 sent.add(batch);
                 routeOfSent = route;
                 BatchHeader header = new BatchHeader(
-                        inSession, term, batch.attempt(), commands.get(0).number(), firstUnanswered(), isRetry, true);
+                        inSession,
+                        term,
+                        batch.attempt(),
+                        commands.get(0).number(),
+                        firstUnanswered(),
+                        isRetry,
+                        true,
+                        true);
                 CommandPayload payload = packed.get().payload();
-                // Order matters, because a leader drops a batch that a later one has overtaken.
                 messages.tellInOrder(
                         route,
                         leader,
@@ -190,10 +210,10 @@ final class CommandQueue {
     }
 
     /** Returns the lowest sequence number without a reply. All lower ones are complete. */
-    private long firstUnanswered() {
+    long firstUnanswered() {
         long first = firstNumberWaiting();
         for (SentBatch batch : sent) {
-            first = Math.min(first, batch.firstUnanswered());
+            first = batch.isComplete() ? first : Math.min(first, batch.firstUnanswered());
         }
         return first;
     }
@@ -204,35 +224,108 @@ final class CommandQueue {
                 : waiting.element().number();
     }
 
+    /** Returns the replica that the latest commands were sent to, if it was the leader of {@code term}. */
+    Optional<ActorRef<ReplicaInput>> leaderOf(long term) {
+        return latestLeader.filter(leader -> term == termOfLatestLeader);
+    }
+
+    /** Records that the leader's side effects wait for this proxy's acknowledgements. */
+    void onEffectsHeld() {
+        smallBatchesUntilNumber = nextNumber + 2 * ACKNOWLEDGED_BATCH_SIZE;
+    }
+
     /**
-     * Removes and returns the command that {@code reply} belongs to; empty if it already has a reply or was retried
-     * since.
+     * Passes the command of {@code result} to {@code onResult}, unless it has to wait for an earlier one; see {@link #releaseEarlyResults}.
+     * Returns false if the command already has a result or was retried since.
      */
-    Optional<PendingCommand> takeFor(CommandResult reply) {
+    boolean accept(CommandResult result, BiConsumer<PendingCommand, CommandResult> onResult) {
+        PendingCommand command = find(result.number(), result.attempt());
+        if (command == null) {
+            return false;
+        }
+        boolean isFinal = !(result instanceof Failed failed) || failed.failure() == ProxyInput.Failure.REJECTED;
+        if (isFinal && (!failedAttempts.isEmpty() || result.number() != firstUnanswered())) {
+            command.earlyResult(result);
+        } else {
+            remove(command, result);
+            onResult.accept(command, result);
+        }
+        return true;
+    }
+
+    /** Marks a command that was passed on with a failure for a retry. */
+    void retry(PendingCommand command) {
+        failedAttempts.add(command);
+    }
+
+    /** Requeues the retries, and passes on the results that no earlier command delays any more. */
+    void releaseEarlyResults(BiConsumer<PendingCommand, CommandResult> onResult) {
+        requeue(failedAttempts);
+        failedAttempts.clear();
+        while (true) {
+            PendingCommand first = find(firstUnanswered(), CommandResult.ANY_ATTEMPT);
+            CommandResult result = first == null ? null : first.earlyResult();
+            if (first == null || result == null) {
+                break;
+            }
+            remove(first, result);
+            onResult.accept(first, result);
+        }
+        removeCompleted();
+    }
+
+    /** Returns the pending command of this attempt. A committed result also counts for a command that is waiting to be retried. */
+    private @Nullable PendingCommand find(long number, long attempt) {
+        boolean isAny = attempt == CommandResult.ANY_ATTEMPT;
         for (SentBatch batch : sent) {
-            Optional<PendingCommand> command = batch.take(reply);
-            if (command.isPresent()) {
+            PendingCommand command =
+                    isAny || attempt == batch.attempt() ? batch.peek(number).orElse(null) : null;
+            if (command != null) {
                 return command;
             }
         }
-        return reply.attempt() == CommandResult.ANY_ATTEMPT ? takeFromWaiting(reply.number()) : Optional.empty();
+        PendingCommand first = waiting.peek();
+        return isAny && first != null && first.isInDoubt() && first.number() == number ? first : null;
     }
 
-    /** Handles a late reply from an earlier leader, for a command that is waiting to be retried. */
-    private Optional<PendingCommand> takeFromWaiting(long number) {
-        for (PendingCommand command : waiting) {
-            if (!command.isInDoubt() || command.number() > number) {
-                break;
-            } else if (command.number() == number) {
-                waiting.remove(command);
-                return Optional.of(command);
+    private void remove(PendingCommand command, CommandResult result) {
+        for (SentBatch batch : sent) {
+            if (batch.take(result).isPresent()) {
+                return;
             }
         }
-        return Optional.empty();
+        waiting.remove(command);
+    }
+
+    /** Records that the group has completed a command. */
+    void onProgress(long nowNanos) {
+        lastProgressNanos = OptionalLong.of(nowNanos);
+    }
+
+    /** Returns since when {@code command} has waited without any progress of the group. */
+    private long stalledSinceNanos(PendingCommand command) {
+        long acceptedNanos = command.acceptedAtNanos();
+        return acceptedNanos + Math.max(0, lastProgressNanos.orElse(acceptedNanos) - acceptedNanos);
+    }
+
+    /** Returns whether a shutdown that began at {@code startNanos} should still wait for a command. */
+    boolean delaysShutdown(long startNanos, long nowNanos) {
+        return pending().stream()
+                .anyMatch(command -> command.acceptedAtNanos() - startNanos <= 0
+                        && (!command.replyHandler().isAwaited()
+                                || nowNanos - stalledSinceNanos(command) < ShutdownDrain.MAX_WAIT_FOR_ASKS.toNanos()));
+    }
+
+    /** Removes and returns all commands. */
+    List<PendingCommand> takeAll() {
+        List<PendingCommand> all = recallIf(batch -> true);
+        all.addAll(waiting);
+        waiting.clear();
+        return all;
     }
 
     /** Removes the batches whose commands all have a reply. */
-    void removeCompleted() {
+    private void removeCompleted() {
         sent.removeIf(SentBatch::isComplete);
     }
 
@@ -240,12 +333,13 @@ final class CommandQueue {
      * Requeues commands for a retry, in sequence number order. A command that may have been handled fails if its
      * session has ended, because a retry could not be deduplicated.
      */
-    void requeue(List<PendingCommand> commands) {
+    private void requeue(List<PendingCommand> commands) {
         if (commands.isEmpty()) {
             return;
         }
         List<PendingCommand> all = new ArrayList<>(waiting);
         for (PendingCommand command : commands) {
+            command.earlyResult(null); // It may not reflect what the retry of an earlier command does.
             if (command.isInDoubt() && !isOfThisSession(command) && !command.hasLeftSession()) {
                 failSessionLost(command);
             } else {
@@ -336,20 +430,30 @@ final class CommandQueue {
         timeouts.sampleTransfer(nowNanos);
         List<PendingCommand> timedOut = new ArrayList<>();
         long limitNanos = settings.giveUpAfter().toNanos();
-        while (!waiting.isEmpty() && timeouts.isTimedOut(waiting.element().acceptedAtNanos(), limitNanos, nowNanos)) {
+        // A tell has no caller with a deadline, so it waits behind any backlog as it would in a mailbox.
+        Predicate<PendingCommand> isTimedOut = command -> timeouts.isTimedOut(
+                command.replyHandler().isAwaited() ? command.acceptedAtNanos() : stalledSinceNanos(command),
+                limitNanos,
+                nowNanos);
+        while (!waiting.isEmpty() && isTimedOut.test(waiting.element())) {
             timedOut.add(waiting.remove());
         }
-        sent.forEach(batch -> timedOut.addAll(batch.takeTimedOut(timeouts, limitNanos, nowNanos)));
+        for (SentBatch batch : sent) {
+            if (nowNanos - batch.oldestAcceptedAtNanos() >= limitNanos) {
+                timedOut.addAll(batch.takeIf(isTimedOut));
+            }
+        }
         removeCompleted();
         return timedOut;
     }
 
-    /** Requeues the batches whose retry timeout has expired. Returns whether there were any. */
+    /** Requeues all batches if the retry timeout of one has expired, because later results depend on it. Returns whether it has. */
     boolean resendOverdue(long nowNanos) {
-        List<PendingCommand> overdue = recallIf(batch -> timeouts.isTimedOut(
-                batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
-        requeue(overdue);
-        return !overdue.isEmpty();
+        boolean isOverdue = sent.stream()
+                .anyMatch(batch -> timeouts.isTimedOut(
+                        batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
+        requeue(recallIf(batch -> isOverdue));
+        return isOverdue;
     }
 
     /** Returns whether the leader is suspected to be down, because a batch or the session request has no reply. */

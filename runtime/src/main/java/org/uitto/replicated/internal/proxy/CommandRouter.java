@@ -16,6 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.AutoReceivedMessage;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.LocalActorRef;
@@ -51,6 +52,7 @@ public final class CommandRouter {
     private final Runnable onHeld;
     private final Supplier<? extends CompletionStage<?>> refresh;
     private final ActorRef<Object> ref;
+    private final UndeliveredCommands.Reporter undelivered;
     private final BiConsumer<@Nullable ActorRef<Object>, Object> sender = this::sendOrHold;
     private volatile @Nullable Routes routes;
 
@@ -64,6 +66,7 @@ public final class CommandRouter {
     private final Set<ActorRef<Object>> reporters = new LinkedHashSet<>();
 
     private int drainCount;
+    private long releaseCount;
     private boolean isRefreshing;
     private boolean isTimeoutScheduled;
 
@@ -102,6 +105,8 @@ public final class CommandRouter {
                             return BoxedUnit.UNIT;
                         },
                         "uitto-router-" + name));
+        this.undelivered = UndeliveredCommands.get(system).reporterFor(name, ref);
+        ShutdownDrain.get(system).add(this);
     }
 
     /** Returns a reference that accepts local and remote commands for the lifetime of the actor system. */
@@ -160,11 +165,8 @@ public final class CommandRouter {
 
     /** Sends the buffered commands, except those that would return to the proxy that has refused them. */
     private void release(Routes next) {
-        List<Held> all = new ArrayList<>(refused);
-        all.addAll(held);
-        refused.clear();
-        held.clear();
-        for (Held each : all) {
+        releaseCount++;
+        for (Held each : takeAll()) {
             next.route(each.message(), (destination, message) -> {
                 if (requireNonNull(destination).equals(each.refusedBy())) {
                     refused.add(each);
@@ -187,7 +189,7 @@ public final class CommandRouter {
         }
         ReplicationException reason = new ReplicationException.NotLeader("The entity has moved to another group, but "
                 + name + " did not report which within " + Durations.format(timeout) + " (uitto.proxy.give-up-after)");
-        expired.forEach(message -> SendFailure.failed(message, reason));
+        expired.forEach(message -> SendFailure.failed(message, reason, undelivered));
         onMoved(proxy);
     }
 
@@ -238,8 +240,38 @@ public final class CommandRouter {
                                 system.executionContext());
             }
         }
-        failed.forEach(message -> SendFailure.failed(message, reason));
+        failed.forEach(message -> SendFailure.failed(message, reason, undelivered));
         return next != null;
+    }
+
+    /** Returns how often buffered commands have been passed to proxies. */
+    synchronized long releaseCount() {
+        return releaseCount;
+    }
+
+    /** Returns whether commands are buffered or on their way to another proxy, and a shutdown should wait for them. */
+    synchronized boolean delaysShutdown() {
+        long recentNanos = clockNanos.getAsLong() - ShutdownDrain.MAX_WAIT_FOR_ASKS.toNanos();
+        return drainCount > 0
+                || isRefreshing
+                || !reporters.isEmpty()
+                || Stream.concat(refused.stream(), held.stream())
+                        .anyMatch(each -> each.sinceNanos() - recentNanos > 0
+                                || !ReplyHandler.of(each.message(), undelivered).isAwaited());
+    }
+
+    /** Fails all buffered commands. */
+    void failAtShutdown() {
+        ReplicationException reason = ShutdownDrain.failure(name, false);
+        takeAll().forEach(each -> SendFailure.failed(each.message(), reason, undelivered));
+    }
+
+    private synchronized List<Held> takeAll() {
+        List<Held> all = new ArrayList<>(refused);
+        all.addAll(held);
+        refused.clear();
+        held.clear();
+        return all;
     }
 
     private List<Object> takeExpired(Deque<Held> queue) {
@@ -314,6 +346,7 @@ public final class CommandRouter {
         excess.forEach(part -> SendFailure.failed(
                 part,
                 new ReplicationException.Overloaded("The router of " + name + " is overloaded: " + maxHeld
-                        + " commands are already buffered (" + MAX_HELD + ")")));
+                        + " commands are already buffered (" + MAX_HELD + ")"),
+                undelivered));
     }
 }

@@ -92,4 +92,11 @@ final class MovedCommands {
             done.request().onDrained().accept(messages);
         }
     }
+
+    /** Removes and returns the refused commands, which will not be routed again. */
+    List<PendingCommand> takeRefused() {
+        List<PendingCommand> taken = List.copyOf(refused);
+        refused.clear();
+        return taken;
+    }
 }

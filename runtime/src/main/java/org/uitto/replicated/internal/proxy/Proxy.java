@@ -3,16 +3,18 @@ package org.uitto.replicated.internal.proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
 import org.uitto.pieces.LargeMessages;
@@ -37,6 +39,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RefreshMembers;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
+import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
@@ -91,6 +94,15 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final MovedCommands moved;
     private final ReadQueue reads;
     private final RejectedCommandLogger rejections;
+    private final UndeliveredCommands.Reporter undelivered;
+    private final Acknowledger acknowledger;
+    private final BiConsumer<PendingCommand, CommandResult> resultHandler = this::onResult;
+
+    /** The shutdown's request for a drain, and when it arrived; null if there is none. */
+    private ShutdownDrain.@Nullable Request drain;
+
+    private long drainStartNanos;
+
     /** The streams that have replies waiting to be flushed. */
     private final List<ReplyHandler.Stream> streamsToFlush = new ArrayList<>();
 
@@ -125,6 +137,8 @@ public final class Proxy extends AbstractBehavior<Object> {
         this.batched = MessageBatching.get(context.getSystem()).routeFor(setup.group());
         this.tokens = new ReadTokens(setup.group(), history);
         this.rejections = new RejectedCommandLogger(context::getLog);
+        this.undelivered = UndeliveredCommands.get(context.getSystem()).reporterFor(setup.group(), self);
+        this.acknowledger = new Acknowledger(context, commands);
     }
 
     /** Creates the behavior. */
@@ -143,7 +157,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
                 .onMessage(LeaderInfo.class, this::onLeaderInfo)
                 .onMessage(SessionOpened.class, this::onSessionOpened)
-                .onMessage(ReadOnlyRequest.class, read -> onRead(read, ReplyHandler.of(read.command())))
+                .onMessage(ReadOnlyRequest.class, read -> onRead(read, ReplyHandler.of(read.command(), undelivered)))
                 .onMessage(StreamedCommands.class, this::onStreamedCommands)
                 .onMessage(ReadResults.class, this::onReadResults)
                 .onMessage(ReadIndexReply.class, this::onReadIndex)
@@ -151,6 +165,9 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessage(SessionUnknown.class, this::onSessionUnknown)
                 .onMessage(TracedCommand.class, this::onTracedCommand)
                 .onMessage(MovedCommands.Request.class, this::onRouterRequest)
+                .onMessage(RequestAcknowledgement.class, this::onRequestAcknowledgement)
+                .onMessage(ShutdownDrain.Request.class, this::onDrain)
+                .onSignal(PostStop.class, stopped -> failAll())
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .onMessageEquals(RefreshMembers.INSTANCE, this::onRefreshMembers)
                 .onMessageEquals(GracePeriodOver.INSTANCE, this::onGracePeriodOver)
@@ -161,7 +178,44 @@ public final class Proxy extends AbstractBehavior<Object> {
         return !(message instanceof ProxyInput)
                 && !(message instanceof ReadOnlyRequest)
                 && !(message instanceof TracedCommand)
-                && !(message instanceof MovedCommands.Request);
+                && !(message instanceof MovedCommands.Request)
+                && !(message instanceof ShutdownDrain.Request);
+    }
+
+    private Behavior<Object> onRequestAcknowledgement(RequestAcknowledgement request) {
+        if (request.holdsEffects()) {
+            commands.onEffectsHeld();
+        }
+        acknowledger.onRequest(request);
+        return this;
+    }
+
+    private Behavior<Object> onDrain(ShutdownDrain.Request request) {
+        drain = request;
+        drainStartNanos = now();
+        if (request.failsRest()) {
+            failAll();
+        }
+        checkDrain();
+        scheduleTick();
+        return this;
+    }
+
+    private void checkDrain() {
+        if (drain != null && !commands.delaysShutdown(drainStartNanos, now())) {
+            drain.done().complete(null);
+            drain = null;
+        }
+    }
+
+    private Behavior<Object> failAll() {
+        ReplicationException notHandled = ShutdownDrain.failure(setup.group(), false);
+        ReplicationException unknown = ShutdownDrain.failure(setup.group(), true);
+        moved.takeRefused().forEach(command -> command.replyHandler().failed(notHandled));
+        commands.takeAll()
+                .forEach(command -> command.replyHandler().failed(command.isInDoubt() ? unknown : notHandled));
+        flushStreams();
+        return this;
     }
 
     private Behavior<Object> onRouterRequest(MovedCommands.Request request) {
@@ -173,7 +227,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onCommand(Object command) {
-        return onCommand(command, ReplyHandler.of(command));
+        return onCommand(command, ReplyHandler.of(command, undelivered));
     }
 
     private Behavior<Object> onCommand(Object command, ReplyHandler replyHandler) {
@@ -184,8 +238,8 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Behavior<Object> onTracedCommand(TracedCommand traced) {
         return traced.command() instanceof ReadOnlyRequest read
-                ? onRead(read, traced.with(ReplyHandler.of(read.command())))
-                : onCommand(traced.command(), traced.with(ReplyHandler.of(traced.command())));
+                ? onRead(read, traced.with(ReplyHandler.of(read.command(), undelivered)))
+                : onCommand(traced.command(), traced.with(ReplyHandler.of(traced.command(), undelivered)));
     }
 
     private void accept(Object command, ReplyHandler replyHandler) {
@@ -200,16 +254,22 @@ public final class Proxy extends AbstractBehavior<Object> {
         for (Object command : run.commands()) {
             accept(command, stream.command(ticket++));
         }
-        flushStreams();
+        passOnOutcomes();
         scheduleFlush();
         return this;
     }
 
     /** Passes on the outcomes of the commands that have left the queue. */
+    private void passOnOutcomes() {
+        commands.releaseEarlyResults(resultHandler);
+        flushStreams();
+        moved.check();
+        acknowledger.check();
+    }
+
     private void flushStreams() {
         streamsToFlush.forEach(ReplyHandler.Stream::flush);
         streamsToFlush.clear();
-        moved.check();
     }
 
     private boolean checkCapacity(ReplyHandler replyHandler) {
@@ -259,7 +319,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                     .failed(new ReplicationException.Overloaded(
                             failed.message())); // Safe even after retries, because a read has no effect.
         } else {
-            onResult(read, result, List.of());
+            onResult(read, result);
         }
     }
 
@@ -286,7 +346,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void scheduleFlush() {
         if (commands.hasFullBatch() && leaders.leader().isPresent()) {
             sendCommands();
-            flushStreams();
+            passOnOutcomes();
             scheduleTick();
         }
         if (!flushScheduled && (commands.canSend() || reads.waitingCount() > 0)) {
@@ -302,7 +362,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         }
         sendCommands();
         reads.flush(leaders.leader().map(known -> setup.locator().at(known.contact())), now());
-        flushStreams();
+        passOnOutcomes();
         scheduleTick();
         return this;
     }
@@ -332,16 +392,12 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onResults(CommandResults results) {
-        List<PendingCommand> retries = new ArrayList<>();
+        long firstBefore = commands.firstUnanswered();
         boolean isAwaited = false; // Otherwise it may come from a history that the proxy has left.
         codec.beginBatch();
         try {
             for (CommandResult result : results.results()) {
-                Optional<PendingCommand> command = commands.takeFor(result);
-                if (command.isPresent()) {
-                    isAwaited = true;
-                    onResult(command.get(), result, retries);
-                }
+                isAwaited |= commands.accept(result, resultHandler);
             }
         } finally {
             codec.endBatch();
@@ -349,35 +405,36 @@ public final class Proxy extends AbstractBehavior<Object> {
         if (isAwaited) {
             tokens.seen(results.appliedIndex(), Lineage.UNKNOWN);
         }
-        commands.removeCompleted();
-        commands.requeue(retries);
-        flushStreams();
+        passOnOutcomes();
+        if (commands.firstUnanswered() > firstBefore) {
+            commands.onProgress(now());
+        }
         scheduleFlush();
         return this;
     }
 
-    private void onResult(PendingCommand command, CommandResult result, List<PendingCommand> retries) {
+    private void onResult(PendingCommand command, CommandResult result) {
         if (result instanceof Replied replied) {
             reply(command, replied);
         } else if (result instanceof RepliedLocally replied) {
-            command.replyHandler().replied(replied.reply());
+            deliver(command, replied.reply());
         } else if (result instanceof Failed failed) {
-            onFailed(command, failed, retries);
+            onFailed(command, failed);
         } else {
             command.replyHandler().done();
         }
     }
 
-    private void onFailed(PendingCommand command, Failed failed, List<PendingCommand> retries) {
+    private void onFailed(PendingCommand command, Failed failed) {
         switch (failed.failure()) {
             case NOT_LEADER -> {
                 command.notHandled();
                 leaders.forgetUpTo(command.term());
-                retries.add(command);
+                commands.retry(command);
             }
             case LEADERSHIP_LOST -> {
                 leaders.forgetUpTo(command.term());
-                retries.add(command);
+                commands.retry(command);
             }
             case REJECTED -> {
                 boolean isRead = command.session() == 0;
@@ -388,7 +445,7 @@ public final class Proxy extends AbstractBehavior<Object> {
             case OVERLOADED -> {
                 command.notHandled();
                 if (command.isInDoubt()) { // An earlier leader may have handled it.
-                    retries.add(command);
+                    commands.retry(command);
                 } else {
                     command.replyHandler().failed(new ReplicationException.Overloaded(failed.message()));
                 }
@@ -396,19 +453,23 @@ public final class Proxy extends AbstractBehavior<Object> {
         }
     }
 
+    private void deliver(PendingCommand command, Object reply) {
+        command.replyHandler().replied(reply);
+        command.replyHandler().replyTo().ifPresent(acknowledger::onReplied);
+    }
+
     private void reply(PendingCommand command, Replied replied) {
         if (SessionReplyCache.isEvicted(replied.value())) {
             command.replyHandler()
-                    .failed(
-                            new ReplicationException.UnknownOutcome(
-                                    "The command was handled, but its reply was lost and is no longer stored: "
-                                            + setup.group()
-                                            + " keeps only the most recent large replies, and discards replies when an entity is erased"));
+                    .failed(new ReplicationException.UnknownOutcome(
+                            "The reply to the command was lost and is not stored: "
+                                    + setup.group()
+                                    + " keeps only the most recent large replies, and discards replies when an entity is erased."
+                                    + " A leader of Uitto 0.3 or earlier stores none for a command without events"));
             return;
         }
         try {
-            Object message = codec.readSingle(replied.value());
-            command.replyHandler().replied(message);
+            deliver(command, codec.readSingle(replied.value()));
         } catch (CodecException e) {
             getContext().getLog().error("Cannot deserialize a reply from {}", setup.group(), e);
             command.replyHandler()
@@ -463,7 +524,7 @@ public final class Proxy extends AbstractBehavior<Object> {
             reads.useRoute(route);
             history.confirm(info, now());
             commands.onLeader(info.term());
-            flushStreams();
+            passOnOutcomes();
             scheduleFlush();
         } else {
             commands.onNoLeader(info.term());
@@ -482,7 +543,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Behavior<Object> onSessionUnknown(SessionUnknown unknown) {
         commands.onSessionUnknown(unknown.attempt());
-        flushStreams();
+        passOnOutcomes();
         scheduleFlush();
         return this;
     }
@@ -500,7 +561,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .forEach(read -> read.replyHandler()
                         .failed(new ReplicationException.Rejected(
                                 tokens.refusalOf(read).orElseThrow())));
-        flushStreams();
+        passOnOutcomes();
         scheduleFlush();
         boolean lacksLeader = needsLeader() && leaders.leader().isEmpty();
         if (tokens.takeLeaderCheckRequest()
@@ -509,6 +570,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 || reads.suspectsLeader(now)) {
             leaders.searchIfDue(now);
         }
+        checkDrain();
         scheduleTick();
         return this;
     }

@@ -25,7 +25,7 @@ import scala.Option;
  * The mailbox of a {@link Proxy}. It holds as many commands that expect a reply as the proxy itself may buffer, and
  * fails each further one immediately as overload, on the sender's thread. This bounds memory use and informs callers
  * even if they send faster than the proxy could reject. Other messages are never rejected, nor are commands that expect
- * no reply, because their sender could not be informed.
+ * no reply.
  *
  * <p>Messages from replicas have priority over all commands, because they free capacity for them.
  */
@@ -51,15 +51,16 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
 
     @Override
     public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
+        if (system.isEmpty() || owner.isEmpty()) {
+            return new Queue(capacity, () -> {}, (command, isRead) -> Optional.empty(), (command, reason) -> {});
+        }
+        var typed = Adapter.toTyped(system.get());
+        String group = group(owner.get());
         return new Queue(
                 capacity,
-                system.isEmpty() || owner.isEmpty()
-                        ? () -> {}
-                        : OverloadCounters.of(Adapter.toTyped(system.get()), group(owner.get())),
-                system.isEmpty() || owner.isEmpty()
-                        ? (command, isRead) -> Optional.empty()
-                        : traceStarterFor(
-                                CommandTracing.of(Adapter.toTyped(system.get())), new GroupId(group(owner.get()))));
+                OverloadCounters.of(typed, group),
+                traceStarterFor(CommandTracing.of(typed), new GroupId(group)),
+                UndeliveredCommands.get(typed).reporterFor(group, Adapter.toTyped(owner.get())));
     }
 
     /** Extracts the group from a proxy's name, which may have suffixes after a '~'. */
@@ -83,8 +84,10 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
         private final int capacity;
         private final Runnable overloaded;
         private final TraceStarter traceStarter;
+        private final UndeliveredCommands.Reporter undelivered;
 
-        Queue(int capacity, Runnable overloaded, TraceStarter traceStarter) {
+        Queue(int capacity, Runnable overloaded, TraceStarter traceStarter, UndeliveredCommands.Reporter undelivered) {
+            this.undelivered = undelivered;
             this.capacity = capacity;
             this.overloaded = overloaded;
             this.traceStarter = traceStarter;
@@ -109,7 +112,7 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                         receiver.path().name() + " is overloaded: its mailbox holds " + capacity + " commands ("
                                 + MAX_WAITING_COMMANDS + ")");
                 call.ifPresent(traced -> traced.ended(Optional.of(reason)));
-                ReplyHandler.of(command(message)).failed(reason);
+                ReplyHandler.of(command(message), undelivered).failed(reason);
                 return;
             }
             commands.incrementAndGet();

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.Status;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.pattern.PromiseActorRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
@@ -40,27 +39,43 @@ public interface ReplyHandler {
         return command;
     }
 
+    /** Returns whether an ask or a stream waits for the outcome, unlike the sender of a tell. */
+    default boolean isAwaited() {
+        return true;
+    }
+
+    /** Returns the actor that {@link #replied} sends the reply to, if any. */
+    default Optional<ActorRef<Object>> replyTo() {
+        return Optional.empty();
+    }
+
     /** Returns a handler for the reply-to reference of {@code command}. */
-    static ReplyHandler of(Object command) {
-        return new Actor(ReplyTargets.of(command));
+    static ReplyHandler of(Object command, UndeliveredCommands.Reporter undelivered) {
+        return new Actor(command, ReplyTargets.of(command), undelivered);
     }
 
     /** Delivers the reply to the command's reply-to reference, if it has one. */
-    record Actor(Optional<ActorRef<Object>> replyTo) implements ReplyHandler {
+    record Actor(Object command, Optional<ActorRef<Object>> replyTo, UndeliveredCommands.Reporter undelivered)
+            implements ReplyHandler {
+        @Override
+        public boolean isAwaited() {
+            return replyTo.isPresent() && ReplyTargets.isLocalAsk(replyTo.get());
+        }
+
         @Override
         public void replied(Object reply) {
             replyTo.ifPresent(target -> target.tell(reply));
         }
 
-        /** Fails the ask that waits for the reply. Any other actor cannot be notified, and just gets no reply. */
+        /** Fails the ask that waits for the reply. Any other actor expects only its own message type. */
         @Override
         public void failed(ReplicationException reason) {
-            replyTo.map(Adapter::toClassic)
-                    .filter(
-                            PromiseActorRef.class
-                                    ::isInstance) // Checks the class, because reading an ask's path would create and
-                    // register it.
-                    .ifPresent(ask -> ask.tell(new Status.Failure(reason), org.apache.pekko.actor.ActorRef.noSender()));
+            if (isAwaited()) {
+                Adapter.toClassic(replyTo.orElseThrow())
+                        .tell(new Status.Failure(reason), org.apache.pekko.actor.ActorRef.noSender());
+            } else {
+                undelivered.report(command, reason);
+            }
         }
     }
 

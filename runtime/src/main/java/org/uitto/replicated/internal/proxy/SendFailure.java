@@ -12,7 +12,7 @@ public final class SendFailure {
      *
      * @param message a command, or a batch of commands from a stream
      */
-    public static void failed(Object message, ReplicationException reason) {
+    public static void failed(Object message, ReplicationException reason, UndeliveredCommands.Reporter undelivered) {
         if (message instanceof StreamedCommands run) {
             ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), unused -> {});
             for (int i = 0; i < run.commands().size(); i++) {
@@ -20,7 +20,7 @@ public final class SendFailure {
             }
             stream.flush();
         } else {
-            ReplyHandler.of(message).failed(reason);
+            ReplyHandler.of(message, undelivered).failed(reason);
         }
     }
 }

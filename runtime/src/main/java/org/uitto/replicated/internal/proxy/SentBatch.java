@@ -79,6 +79,10 @@ final class SentBatch {
         return sendCount;
     }
 
+    long oldestAcceptedAtNanos() {
+        return oldestAcceptedAtNanos;
+    }
+
     boolean isComplete() {
         return pendingCount == 0;
     }
@@ -137,7 +141,8 @@ final class SentBatch {
                 : List.of();
     }
 
-    private List<PendingCommand> takeIf(Predicate<PendingCommand> chosen) {
+    /** Removes and returns the pending commands that are {@code chosen}. */
+    List<PendingCommand> takeIf(Predicate<PendingCommand> chosen) {
         List<PendingCommand> taken = new ArrayList<>();
         for (int index = 0; index < commands.length; index++) {
             PendingCommand command = commands[index];

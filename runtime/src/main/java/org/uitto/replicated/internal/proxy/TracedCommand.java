@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.proxy;
 
 import java.util.Optional;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 
@@ -46,6 +47,16 @@ record TracedCommand(Object command, Call call) implements NoSerializationVerifi
             public Object redirect(Object command) {
                 call.ended(Optional.of(new ReplicationException.Rejected("The entity has moved to another group")));
                 return replyHandler.redirect(command);
+            }
+
+            @Override
+            public boolean isAwaited() {
+                return replyHandler.isAwaited();
+            }
+
+            @Override
+            public Optional<ActorRef<Object>> replyTo() {
+                return replyHandler.replyTo();
             }
 
             @Override

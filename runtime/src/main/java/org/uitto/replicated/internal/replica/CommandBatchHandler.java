@@ -1,7 +1,7 @@
 package org.uitto.replicated.internal.replica;
 
 import com.esotericsoftware.kryo.io.Input;
-import java.util.List;
+import java.util.Collections;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.AskHome;
@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.LeaderSession;
 import org.uitto.replicated.internal.state.LeaderTermState;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
@@ -37,63 +38,52 @@ final class CommandBatchHandler<Command, Event, State> {
         this.tracing = tracing;
     }
 
-    /** Handles a batch that {@code leadership} has admitted. */
-    void handle(LeaderTermState<Command, Event, State> leadership, CommandBatch batch) {
+    /** Handles the queued batches of {@code session} whose turn has come. */
+    void handleReady(LeaderTermState<Command, Event, State> leadership, LeaderSession session) {
         codec.beginBatch();
         try {
-            handleEach(leadership, batch);
+            for (var ready = session.pollReady(leadership.isFull());
+                    ready != null;
+                    ready = session.pollReady(leadership.isFull())) {
+                handle(leadership, session, ready.getValue(), ready.getKey());
+            }
         } finally {
             codec.endBatch();
         }
     }
 
-    private void handleEach(LeaderTermState<Command, Event, State> leadership, CommandBatch batch) {
-        if (batch.payload() instanceof LocalCommands local) {
-            long number = batch.header().firstNumber();
-            leadership.prefetch(local.commands());
-            for (Object command : local.commands()) {
-                handle(leadership, origin(batch, number++, command, local.contexts()), command);
+    private void handle(
+            LeaderTermState<Command, Event, State> leadership,
+            LeaderSession session,
+            CommandBatch batch,
+            long fromNumber) {
+        LocalCommands decoded = batch.payload() instanceof LocalCommands local
+                ? local
+                : decode(batch, (SerializedCommands) batch.payload());
+        long firstNumber = batch.header().firstNumber();
+        leadership.beginBatch(decoded.commands());
+        for (long number = fromNumber; number < firstNumber + decoded.count(); number++) {
+            Object command = decoded.commands().get((int) (number - firstNumber));
+            if (!leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {
+                session.queue(number, batch);
+                return;
             }
-        } else {
-            handleSerialized(leadership, batch, (SerializedCommands) batch.payload());
         }
     }
 
-    private void handleSerialized(
-            LeaderTermState<Command, Event, State> leadership, CommandBatch batch, SerializedCommands serialized) {
+    /** Deserializes commands. An unreadable one is replaced by its {@link CodecException}. */
+    private LocalCommands decode(CommandBatch batch, SerializedCommands serialized) {
         Input input = new Input(serialized.bytes().toArrayUnsafe());
-        AskHome home = AskHome.of(batch.proxy());
-        long number = batch.header().firstNumber();
-        long end = number + serialized.count();
         try {
-            int start = input.position();
             input.setPosition(codec.positionAfter(input, serialized.count()));
             CommandTraceContexts contexts = CommandTraceContexts.read(input);
             ClassShapes schemas =
                     codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
-            input.setPosition(start);
-            List<Object> commands = codec.readCommands(input, serialized.count(), schemas, home);
-            leadership.prefetch(commands);
-            for (Object command : commands) {
-                if (command instanceof CodecException unreadable) {
-                    reject(leadership, batch, number, unreadable);
-                } else {
-                    handle(leadership, origin(batch, number, command, contexts), command);
-                }
-                number++;
-            }
+            input.setPosition(0);
+            return new LocalCommands(
+                    codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy())), contexts);
         } catch (CodecException e) {
-            while (number < end) {
-                reject(leadership, batch, number++, e);
-            }
-        }
-    }
-
-    private void reject(
-            LeaderTermState<Command, Event, State> leadership, CommandBatch batch, long number, CodecException reason) {
-        CommandOrigin unreadable = new CommandOrigin(batch.proxy(), batch.header(), number, Optional.empty(), false);
-        if (isNew(leadership, unreadable)) {
-            leadership.reject(unreadable, String.valueOf(reason.getMessage()));
+            return new LocalCommands(Collections.nCopies(serialized.count(), e));
         }
     }
 
@@ -112,22 +102,5 @@ final class CommandBatchHandler<Command, Event, State> {
                 ? Handling.NONE
                 : tracing.tracer()
                         .handled(new CommandLocation(group, self, header.term(), header.session(), number), context);
-    }
-
-    /**
-     * Returns whether no leader has handled the command before. A duplicate gets the original reply, even if that
-     * leader had other classes.
-     */
-    private static boolean isNew(LeaderTermState<?, ?, ?> leadership, CommandOrigin origin) {
-        return !origin.header().isRetry() || !leadership.deduplicator().isDuplicate(origin.key(), origin.proxy());
-    }
-
-    @SuppressWarnings("unchecked")
-    private void handle(LeaderTermState<Command, Event, State> leadership, CommandOrigin origin, Object command) {
-        if (isNew(leadership, origin)) {
-            leadership.handle(origin, (Command) command);
-        } else {
-            origin.handling().ended("repeated");
-        }
     }
 }

@@ -18,12 +18,14 @@ import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+import org.uitto.replicated.internal.session.LeaderSession;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.LeaderTermState;
@@ -50,6 +52,10 @@ final class CommandEndpoint<Command, Event, State> {
     private Optional<NodeId> leader = Optional.empty();
     private @Nullable LeaderTermState<Command, Event, State> leadership;
     private boolean isTransferring;
+
+    /** Whether Raft waits for the notice that the transfer may proceed. */
+    private boolean holdsTransfer;
+
     private Lineage lineage = Lineage.UNKNOWN;
     private final List<CommandBatch> held = new ArrayList<>();
 
@@ -154,6 +160,7 @@ final class CommandEndpoint<Command, Event, State> {
             ended.takeLeaseReads().forEach(refused);
             leadership = null;
             isTransferring = false;
+            holdsTransfer = false;
             List<CommandBatch> waited = List.copyOf(held);
             held.clear();
             waited.forEach(this::refuse); // None of them was handled, so they are safe to retry.
@@ -165,7 +172,16 @@ final class CommandEndpoint<Command, Event, State> {
     /** Holds commands until the leadership transfer that has just started ends. */
     void onTransferStarted() {
         isTransferring = leadership != null;
-        raft.tell(new RaftInput.ProposalsHeld(term));
+        holdsTransfer = true;
+        releaseTransfer();
+    }
+
+    /** Lets a transfer proceed once the side effects have run, because the next leader does not run them. */
+    void releaseTransfer() {
+        if (holdsTransfer && (leadership == null || !leadership.hasPendingSideEffects())) {
+            holdsTransfer = false;
+            raft.tell(new RaftInput.ProposalsHeld(term));
+        }
     }
 
     boolean isTransferring() {
@@ -175,6 +191,7 @@ final class CommandEndpoint<Command, Event, State> {
     /** Resumes handling commands after an aborted transfer. */
     void onTransferAborted() {
         isTransferring = false;
+        holdsTransfer = false;
         handleHeld();
     }
 
@@ -191,10 +208,26 @@ final class CommandEndpoint<Command, Event, State> {
             refuse(batch);
         } else if (isTransferring || mustHoldCommands.getAsBoolean()) {
             held.add(batch);
-        } else if (leadership.admits(batch)) {
-            batches.handle(leadership, batch);
-            flushToRaft(leadership);
+        } else {
+            handleReady(leadership, leadership.admit(batch));
+        }
+    }
+
+    /** Handles the commands that have waited for this acknowledgement. If they cannot be handled now, the proxy retries them. */
+    void onAcknowledgement(
+            LeaderTermState<Command, Event, State> leading, ReplicaInput.Acknowledgement acknowledgement) {
+        LeaderSession session = leading.acknowledge(acknowledgement);
+        if (!isTransferring && !mustHoldCommands.getAsBoolean()) {
+            handleReady(leading, session);
+        }
+    }
+
+    private void handleReady(LeaderTermState<Command, Event, State> leading, @Nullable LeaderSession session) {
+        if (session != null) {
+            batches.handleReady(leading, session);
+            flushToRaft(leading);
             replies.send();
+            session.requestAcknowledgement(replies);
         }
     }
 

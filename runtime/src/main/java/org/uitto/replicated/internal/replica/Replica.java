@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.replica;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -289,6 +290,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(FromRaft.class, message -> onNotice(message.notice()))
                 .onMessage(CommandBatch.class, MemoryReport::isOne, handling(memory::onReport))
                 .onMessage(CommandBatch.class, handling(commands::handle))
+                .onMessage(ReplicaInput.Acknowledgement.class, onLeader(commands::onAcknowledgement))
+                .onMessage(
+                        ReplicaInput.Flushed.class,
+                        onLeader((leading, flushed) -> leading.deliveries().onFlushed(flushed)))
+                .onMessage(
+                        ReplicaInput.CheckDeliveries.class,
+                        onLeader((leading, check) -> leading.deliveries().onCheck(check)))
                 .onMessage(OpenSession.class, handling(commands::openSession))
                 .onMessage(GetReadIndex.class, handling(commands::requestReadIndex))
                 .onMessage(GetLeader.class, handling(commands::onLeaderQuery))
@@ -325,6 +333,15 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return message -> {
             handler.accept(message);
             return this;
+        };
+    }
+
+    /** Adapts a handler that only a leader runs, and after which side effects may be ready. */
+    private <M> org.apache.pekko.japi.function.Function<M, Behavior<ReplicaInput>> onLeader(
+            BiConsumer<LeaderTermState<Command, Event, State>, M> handler) {
+        return message -> {
+            Optional.ofNullable(commands.leadership()).ifPresent(leading -> handler.accept(leading, message));
+            return runReadyEffects();
         };
     }
 
@@ -639,7 +656,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             return this;
         }
         leadership.runReadyEffects();
-        replies.send();
+        commands.releaseTransfer();
         if (leadership.stopRequested()) {
             getContext()
                     .getLog()
@@ -675,9 +692,10 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 applied::index,
                 replies,
                 setup.clock(),
-                getContext().getLog(),
+                getContext(),
                 limits,
-                memory);
+                memory,
+                () -> setup.version().isAtLeast(ProtocolVersion.FOURTH));
         lineage.giveToBehavior(speculative.lineage());
         commands.onLeaderReady(new LeaderTermState<>(term, speculative, behavior, parts));
         updateLineage();

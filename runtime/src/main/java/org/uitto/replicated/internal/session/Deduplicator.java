@@ -1,177 +1,175 @@
 package org.uitto.replicated.internal.session;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.SessionReplyCache;
 
 /**
- * Detects retried commands during one term of leadership, so that each takes effect once (thesis §6.3). It checks the
- * committed commands, those that earlier leaders left uncommitted, and this leader's own uncommitted ones. Not
- * thread-safe.
+ * Detects retried commands during one term of leadership, so that each is handled once (thesis §6.3). The entries of earlier leaders must
+ * be applied before it is used. Not thread-safe.
  */
 public final class Deduplicator {
-    /** The proxy that has sent commands of one session in this term. */
-    private static final class Sender {
-        final ActorRef<ProxyInput> proxy;
-        long latestAttempt;
 
-        /** One more than the highest number that was admitted. */
-        long endNumber;
-
-        Sender(ActorRef<ProxyInput> proxy) {
-            this.proxy = proxy;
-        }
-    }
+    /** The time without a batch after which the results that a session holds in memory are dropped. */
+    private static final long IDLE_MILLIS = 30_000;
 
     private final ToLongFunction<ActorRef<?>> owners;
     private final Sessions sessions;
     private final ReplyBatcher replies;
-    private final Supplier<Set<CommandKey>> handledHere;
+    private final Supplier<Set<CommandKey>> unanswered;
+    private final BooleanSupplier isRetryOfGapSafe;
+    private final Map<Long, LeaderSession> senders = new HashMap<>();
 
-    // The uncommitted commands and sessions of earlier leaders, and the proxies that have retried these commands.
-    private final Set<CommandKey> inherited;
-    private final Map<Long, Long> inheritedSessions;
-    private final Map<CommandKey, ActorRef<ProxyInput>> retriedBy = new HashMap<>();
+    /** Caches the result of {@link #unanswered} for the current batch. */
+    private @Nullable Set<CommandKey> inFlight;
 
-    private final Map<Long, Sender> senders = new HashMap<>();
-    /** This leader's uncommitted commands when the current batch arrived; empty unless the batch is a retry. */
-    private Set<CommandKey> inFlight = Set.of();
+    private long lastCleanupMillis;
 
     /**
-     * @param speculative the uncommitted part of the log when the leadership began
      * @param sessions the committed sessions
-     * @param handledHere supplies the commands that this leader has handled and that are not committed yet
+     * @param unanswered supplies the commands that this leader has handled and not answered yet
      * @param owners identifies a proxy, see {@link ProxyAddress#ownerOf}
+     * @param isRetryOfGapSafe whether every leader of the group logs {@link ReadOnlyResults} before it outdates them
      */
     public Deduplicator(
-            SpeculativeState<?> speculative,
             Sessions sessions,
             ReplyBatcher replies,
-            Supplier<Set<CommandKey>> handledHere,
-            ToLongFunction<ActorRef<?>> owners) {
+            Supplier<Set<CommandKey>> unanswered,
+            ToLongFunction<ActorRef<?>> owners,
+            BooleanSupplier isRetryOfGapSafe) {
         this.owners = owners;
-        this.inherited = new HashSet<>(speculative.commands());
-        this.inheritedSessions = new HashMap<>(speculative.sessions());
         this.sessions = sessions;
         this.replies = replies;
-        this.handledHere = handledHere;
+        this.unanswered = unanswered;
+        this.isRetryOfGapSafe = isRetryOfGapSafe;
     }
 
     /**
-     * Returns whether the commands of {@code batch} should be handled. A batch that arrives out of order is dropped,
-     * because its commands may have been retried and handled since; the proxy retries it.
+     * Queues {@code batch} in its session, and returns that; null if the batch is refused or stale.
      *
      * <p>A session's id is a log index, which another history of the group may have given to another proxy. That proxy
      * gets {@code SessionUnknown}, and opens a new session.
      */
-    public boolean admit(CommandBatch batch, long timeMillis) {
+    public @Nullable LeaderSession admit(CommandBatch batch, long timeMillis) {
         BatchHeader header = batch.header();
         long session = header.session();
-        Sender sender = senders.get(session);
+        LeaderSession sender = senders.get(session);
         if ((sender == null || !sender.proxy.equals(batch.proxy())) && !isOwner(batch.proxy(), session, sender)) {
             return refuse(batch);
-        } else if (sender != null && header.attempt() <= sender.latestAttempt) {
-            return false;
-        } else if (!sessions.contains(session, timeMillis) && !inheritedSessions.containsKey(session)) {
-            return refuse(batch);
-        } else if (!header.isRetry() && reusesNumber(batch, sender)) {
+        } else if (sender != null && sender.isStale(header.attempt())) {
+            return null;
+        } else if (!sessions.contains(session, timeMillis) || reusesNumber(batch, sender)) {
             return refuse(batch);
         }
         if (sender == null) {
-            sender = new Sender(batch.proxy());
+            sender = new LeaderSession(batch.proxy());
             senders.put(session, sender);
         }
-        sender.latestAttempt = header.attempt();
-        sender.endNumber = Math.max(
-                sender.endNumber, header.firstNumber() + batch.payload().count());
-        inFlight = header.isRetry() ? handledHere.get() : Set.of();
-        return true;
+        sender.add(batch, timeMillis);
+        if (Math.abs(timeMillis - lastCleanupMillis) >= IDLE_MILLIS) {
+            cleanUp(timeMillis);
+        }
+        return sender;
     }
 
-    private boolean refuse(CommandBatch batch) {
+    /** Returns the progress of {@code session}; null unless it is open and has sent commands in this term. */
+    public @Nullable LeaderSession find(long session, long timeMillis) {
+        return sessions.contains(session, timeMillis) ? senders.get(session) : null;
+    }
+
+    private @Nullable LeaderSession refuse(CommandBatch batch) {
         replies.tell(batch.proxy(), new SessionUnknown(batch.header().attempt()));
-        return false;
+        return null;
     }
 
     /** A session without a recorded owner belongs to the first proxy that uses it in this term. */
-    private boolean isOwner(ActorRef<ProxyInput> proxy, long session, @Nullable Sender sender) {
-        long owner = sender != null
-                ? owners.applyAsLong(sender.proxy)
-                : inheritedSessions.getOrDefault(session, sessions.ownerOf(session));
+    private boolean isOwner(ActorRef<ProxyInput> proxy, long session, @Nullable LeaderSession sender) {
+        long owner = sender != null ? owners.applyAsLong(sender.proxy) : sessions.ownerOf(session);
         return owner == ProxyAddress.NO_OWNER || owner == owners.applyAsLong(proxy);
     }
 
     /**
-     * Whether a batch that its proxy sends for the first time has a number that the session has used. Then two proxies share a session whose
-     * owner is not recorded, and proposing the command would put a duplicate into the log.
+     * Whether a batch that its proxy has sent only once has a number that the session has used. Then two proxies share a session whose
+     * owner is not recorded, and one would get the replies of the other.
      */
-    private boolean reusesNumber(CommandBatch batch, @Nullable Sender sender) {
-        long session = batch.header().session();
-        long first = batch.header().firstNumber();
-        if (inherited.isEmpty()
-                && !sessions.hasReached(session, first)
-                && (sender == null || first >= sender.endNumber)) {
-            return false;
-        }
-        Set<CommandKey> proposed = sender == null || first >= sender.endNumber ? Set.of() : handledHere.get();
-        return LongStream.range(first, first + batch.payload().count()).anyMatch(number -> {
-            CommandKey key = new CommandKey(session, number);
-            return sessions.isAcknowledged(session, number)
-                    || sessions.reply(session, number).isPresent()
-                    || inherited.contains(key)
-                    || proposed.contains(key);
-        });
+    private boolean reusesNumber(CommandBatch batch, @Nullable LeaderSession sender) {
+        BatchHeader header = batch.header();
+        long session = header.session();
+        long first = header.firstNumber();
+        return !header.isRetry()
+                && (sender == null || header.attempt() > sender.latestAttempt)
+                && sessions.hasReached(session, first)
+                && LongStream.range(first, first + batch.payload().count())
+                        .anyMatch(number -> sessions.isAcknowledged(session, number)
+                                || sessions.reply(session, number).isPresent());
+    }
+
+    /** Starts the calls of {@link #isDuplicate} for one batch. */
+    public void beginBatch() {
+        inFlight = null;
     }
 
     /**
-     * Returns whether a retried command was already handled by this or an earlier leader. If so, it gets its reply now
-     * or when it is committed.
+     * Returns whether a command was already handled by this or an earlier leader, or given up by its proxy. If the proxy needs the
+     * original result, it gets it now or when that is ready.
      */
-    public boolean isDuplicate(CommandKey command, ActorRef<ProxyInput> proxy) {
-        Optional<byte[]> reply = sessions.reply(command.session(), command.number());
-        if (reply.isPresent()) {
-            replies.add(proxy, CommandResult.ofCommitted(command.number(), reply.get()));
+    public boolean isDuplicate(LeaderSession sender, CommandOrigin origin) {
+        long session = origin.header().session();
+        long number = origin.number();
+        if (!sender.hasPassed(number) && !sessions.hasReached(session, number)) {
+            return false;
+        } else if (number < sender.firstUnanswered() || sessions.isAcknowledged(session, number)) {
             return true;
-        } else if (inherited.contains(command)) {
-            retriedBy.put(command, proxy);
+        }
+        ReadOnlyResult kept = sender.results().get(number);
+        if (kept != null) {
+            kept.attempt = Math.max(kept.attempt, origin.header().attempt());
+        }
+        inFlight = inFlight == null ? unanswered.get() : inFlight;
+        if (inFlight.contains(origin.key())) {
             return true;
         }
-        return inFlight.contains(command) || sessions.isAcknowledged(command.session(), command.number());
-    }
-
-    /** Records that a session opened under an earlier leader is committed. */
-    public void onInheritedCommitted(long session) {
-        inheritedSessions.remove(session); // From now on, the committed sessions determine whether it is still valid.
-    }
-
-    /** Records that a command of an earlier leader is committed. */
-    public void onInheritedCommitted(CommandEntry command) {
-        inherited.remove(command.key());
-        ActorRef<ProxyInput> retrier = retriedBy.remove(command.key());
-        if (retrier != null) {
-            replies.add(
-                    retrier,
-                    CommandResult.ofCommitted(command.number(), command.reply().orElse(new byte[0])));
+        Optional<byte[]> reply = sessions.reply(session, number);
+        if (kept != null) {
+            replies.add(origin.proxy(), kept.toResult());
+        } else if (reply.isEmpty() && !sender.hasPassed(number) && isRetryOfGapSafe.getAsBoolean()) {
+            return false; // The later commands in the log are for other entities.
+        } else {
+            // Without a reply, a leader of an earlier release has let a later command overtake it. Its outcome is
+            // unknown.
+            replies.add(origin.proxy(), StoredReply.toResult(number, reply.orElseGet(SessionReplyCache::evicted)));
         }
+        return true;
     }
 
-    /** Removes the senders of expired sessions, if there are more senders than there can be sessions. */
-    public void removeExpired(int maxSessions, long timeMillis) {
-        if (senders.size() > 2L * maxSessions) {
-            senders.keySet().removeIf(session -> !sessions.contains(session, timeMillis));
-        }
+    /** Records that an erasure has been proposed. */
+    public void onErasure() {
+        senders.values().forEach(sender -> sender.results().onErasure());
+    }
+
+    /** Frees the memory of idle sessions, and forgets those that the log has closed. */
+    private void cleanUp(long timeMillis) {
+        lastCleanupMillis = timeMillis;
+        senders.keySet().removeIf(session -> !sessions.contains(session, sessions.timeMillis()));
+        Set<Long> busy = unanswered.get().stream().map(CommandKey::session).collect(Collectors.toSet());
+        senders.forEach((session, sender) -> {
+            if (sender.holdsMemory() && timeMillis - sender.lastBatchMillis >= IDLE_MILLIS && !busy.contains(session)) {
+                sender.reset();
+            }
+        });
     }
 }

@@ -4,13 +4,10 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -39,7 +36,6 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.ErasingHost;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.session.CommandEntry;
-import org.uitto.replicated.internal.session.CommandKey;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
@@ -271,19 +267,13 @@ public final class CommittedState<Event, State> {
                         }
                     } else {
                         entry.setBuffer(array, offset, length);
-                        CommandEntry command = CommandEntry.read(entry);
-                        record(command);
+                        record(CommandEntry.read(entry));
                         readEvents();
-                        if (leadership != null) {
-                            leadership.deduplicator().onInheritedCommitted(command);
-                        }
                     }
                 }
                 case SESSION_OPENED -> {
                     sessions.open(index, SessionEntry.read(array, offset, length));
-                    if (handler == null && leadership != null) {
-                        leadership.deduplicator().onInheritedCommitted(index);
-                    } else if (handler != null) {
+                    if (handler != null) {
                         handler.onSessionOpened(index);
                     }
                 }
@@ -398,17 +388,12 @@ public final class CommittedState<Event, State> {
             batch.payloads().forEach(speculation::apply);
         }
         return new SpeculativeState<>(
-                speculation.speculativeState,
-                speculation.commands,
-                speculation.openedSessions,
-                speculation.timeMillis,
-                speculation.speculativeLineage);
+                speculation.speculativeState, speculation.timeMillis, speculation.speculativeLineage);
     }
 
     /** Applies uncommitted entries speculatively, without changing the committed state. */
     private final class Speculation {
-        private final Set<CommandKey> commands = new HashSet<>();
-        private final Map<Long, Long> openedSessions = new HashMap<>();
+
         private Lineage speculativeLineage = lineage;
         private State speculativeState = state;
         private PerTermEventSchemas speculativeSchemas = schemas;
@@ -421,14 +406,12 @@ public final class CommittedState<Event, State> {
                 case EVENTS -> {
                     entry.setBuffer(array, offset, length);
                     CommandEntry command = CommandEntry.read(entry);
-                    commands.add(command.key());
                     speculativeSchemas = speculativeSchemas.and(command.schemasAfterReply(codec));
                     timeMillis = Math.max(timeMillis, command.timeMillis());
                     speculativeState = afterEvents(speculativeState, speculativeSchemas, index);
                 }
                 case SESSION_OPENED -> {
                     SessionEntry opening = SessionEntry.read(array, offset, length);
-                    openedSessions.put(index, opening.owner());
                     timeMillis = Math.max(timeMillis, opening.timeMillis());
                 }
                 case NO_OP -> {

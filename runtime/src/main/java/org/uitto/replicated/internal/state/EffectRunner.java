@@ -1,133 +1,277 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
-import org.uitto.replicated.internal.codec.RoundTripCheck;
-import org.uitto.replicated.internal.codec.ValueCodec;
-import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.behavior.HeldReplies;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
-import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.ReplyBatcher;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
-/** Runs the side effects of a command after its commit, and creates the reply for its proxy. Not thread-safe. */
+/**
+ * Runs the side effects of committed commands and sends their results, in order for each actor or entity. Not thread-safe.
+ *
+ * <p>A reply travels through its proxy, which delivers it once even if the leader fails. A side effect sends directly, possibly to the same
+ * recipient. Neither may overtake the other, so an entity that changes from one path to the other waits for the {@link DeliveryTracker}.
+ */
 final class EffectRunner<Event, State> {
-    private final ValueCodec codec;
-    private final EventAndReplySizeLimits limits;
+
+    /** Entities share this many queues, so that the memory does not depend on their number. A power of 2. */
+    private static final int QUEUE_COUNT = 128;
+
+    /** The commands of some entities that wait for a delivery, and their messages that may be in transit. */
+    private final class EffectQueue {
+        final ArrayDeque<HandledCommand<Event, State>> commands = new ArrayDeque<>(1);
+
+        /** The number of the last reply through each proxy. */
+        final Map<DeliveryTracker.Path, Long> lastReplies = new LinkedHashMap<>();
+
+        /** Whether one of these replies goes from its proxy to a third actor system. */
+        boolean hasForwardedReply;
+
+        /** The number of its last side effect; 0 before the first. */
+        long lastStep;
+
+        boolean haveRepliesArrived(DeliveryTracker.@Nullable Path except) {
+            lastReplies
+                    .entrySet()
+                    .removeIf(last ->
+                            !last.getKey().equals(except) && last.getKey().hasDelivered(last.getValue()));
+            hasForwardedReply &= !lastReplies.isEmpty();
+            return lastReplies.size() == (lastReplies.containsKey(except) ? 1 : 0);
+        }
+    }
+
+    private final ReplyBatcher replies;
+    private final DeliveryTracker deliveries;
     private final Logger log;
+    private final Map<Integer, EffectQueue> queues = new HashMap<>();
+    private final Set<EffectQueue> blocked = new LinkedHashSet<>();
+    private int blockedCount;
+    private long stepCount;
     private boolean stopRequested;
 
-    EffectRunner(ValueCodec codec, EventAndReplySizeLimits limits, Logger log) {
-        this.codec = codec;
-        this.limits = limits;
+    EffectRunner(ReplyBatcher replies, DeliveryTracker deliveries, Logger log) {
+        this.replies = replies;
+        this.deliveries = deliveries;
         this.log = log;
     }
 
-    /**
-     * Returns the reply that is sent through the proxy: the first one addressed to the command's reply-to reference.
-     */
-    Optional<Object> replyFor(CommandOrigin origin, Effect<Event, State> effect, State after) {
+    /** Returns the reply that is sent through the proxy: the first one addressed to the command's reply-to reference. Null if there is none. */
+    static <State> @Nullable Object replyFor(CommandOrigin origin, Effect<?, State> effect, State after) {
         for (PostCommitSideEffect<State> step : Inside.steps(effect)) {
             if (isReplyTo(origin, step)) {
-                return Optional.of(((PostCommitSideEffect.Reply<State>) step).messageFor(after));
+                return ((PostCommitSideEffect.Reply<State>) step).messageFor(after);
             }
         }
-        return Optional.empty();
+        return null;
     }
 
-    /** Returns whether {@code effect} has no side effect, and no ask to fail. */
-    static boolean hasNothingToRun(CommandOrigin origin, Effect<?, ?> effect) {
-        List<?> steps = Inside.steps(effect);
-        return steps.isEmpty()
-                || (steps.size() == 1
-                        && steps.get(0) instanceof PostCommitSideEffect.Unhandled
-                        && origin.replyTo().isEmpty());
+    /** Returns why {@code effect} leaves its command unhandled; null if it does not. */
+    static @Nullable String unhandledReason(Effect<?, ?> effect) {
+        for (PostCommitSideEffect<?> step : Inside.steps(effect)) {
+            if (step instanceof PostCommitSideEffect.Unhandled<?> unhandled) {
+                return unhandled.reason();
+            }
+        }
+        return null;
     }
 
-    private boolean isReplyTo(CommandOrigin origin, PostCommitSideEffect<State> step) {
-        return step instanceof PostCommitSideEffect.Reply<State> reply
+    /** Returns whether {@code effect} has a step that a second leader must not repeat. */
+    static boolean hasSideEffects(CommandOrigin origin, Effect<?, ?> effect) {
+        boolean hasReplied = false;
+        for (PostCommitSideEffect<?> step : Inside.steps(effect)) {
+            if (!hasReplied && isReplyTo(origin, step)) {
+                hasReplied = true;
+            } else if (step instanceof PostCommitSideEffect.Stop
+                    || (step instanceof PostCommitSideEffect.Run<?> run && !run.isRepeatable())
+                    || (step instanceof PostCommitSideEffect.Reply<?> reply
+                            && ReplyTargets.observesOrder(reply.replyTo()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isReplyTo(CommandOrigin origin, PostCommitSideEffect<?> step) {
+        return step instanceof PostCommitSideEffect.Reply<?> reply
                 && Objects.equals(reply.replyTo(), origin.replyTo().orElse(null));
     }
 
-    /** Runs all side effects of {@code handled}, and returns the reply for its proxy. */
-    CommandResult run(HandledCommand<Event, State> handled) {
-        @Nullable CommandResult result = handled.reply.orElse(null);
-        boolean replied = false;
-        String unhandledReason = null;
-        for (PostCommitSideEffect<State> step : Inside.steps(handled.effect)) {
-            try {
-                if (!replied && isReplyTo(handled.origin, step)) {
-                    replied = true;
-                    result = result == null ? readOnlyReply(handled, (PostCommitSideEffect.Reply<State>) step) : result;
-                } else if (step instanceof PostCommitSideEffect.Unhandled<State> unhandled) {
-                    unhandledReason = unhandled.reason();
-                } else {
-                    run(step, handled.stateAfter);
+    /** Runs the side effects of {@code handled} and answers its proxy, now or after a {@link #resume}. */
+    void run(HandledCommand<Event, State> handled) {
+        boolean isBehindOthers =
+                blockedCount > 0 && !queueOf(handled.entityId).commands.isEmpty();
+        if (isBehindOthers || !runSteps(handled)) {
+            EffectQueue queue = queueOf(handled.entityId);
+            queue.commands.add(handled);
+            blocked.add(queue);
+            blockedCount++;
+        }
+    }
+
+    /** Continues with the commands whose deliveries have been confirmed. */
+    void resume() {
+        blocked.removeIf(queue -> {
+            while (!queue.commands.isEmpty() && runSteps(queue.commands.element())) {
+                queue.commands.remove();
+                blockedCount--;
+            }
+            return queue.commands.isEmpty();
+        });
+    }
+
+    private EffectQueue queueOf(@Nullable String entityId) {
+        return queues.computeIfAbsent(Objects.hashCode(entityId) & (QUEUE_COUNT - 1), added -> new EffectQueue());
+    }
+
+    /** Runs steps until one has to wait. Returns whether the command is complete. */
+    private boolean runSteps(HandledCommand<Event, State> handled) {
+        if (handled.isRepeated) {
+            track(handled.origin, queueOf(handled.entityId));
+        }
+        List<PostCommitSideEffect<State>> steps = Inside.steps(handled.effect);
+        for (; handled.nextStep < steps.size(); handled.nextStep++) {
+            PostCommitSideEffect<State> step = steps.get(handled.nextStep);
+            if (!handled.isAnswered && isReplyTo(handled.origin, step)) {
+                if (!tryReply(handled)) {
+                    return false;
                 }
-            } catch (Throwable e) {
-                log.error(
-                        "A side effect failed after its command was committed; the remaining side effects still run",
-                        ApplicationExceptionPolicy.contain(e));
+            } else if (!(step instanceof PostCommitSideEffect.Unhandled) && !trySideEffect(handled, step)) {
+                return false;
             }
         }
-        CommandOrigin origin = handled.origin;
-        if (result == null && unhandledReason != null && origin.replyTo().isPresent()) {
-            return new Failed(origin.number(), origin.header().attempt(), Failure.REJECTED, unhandledReason);
+        if (!handled.isAnswered) {
+            answer(handled);
         }
-        return result == null ? new Done(origin.number(), origin.header().attempt()) : result;
+        return true;
     }
 
-    private void run(PostCommitSideEffect<State> step, State state) {
-        if (step instanceof PostCommitSideEffect.Run<State> callback) {
-            callback.callback().accept(state);
-        } else if (step instanceof PostCommitSideEffect.Reply<State> reply) {
-            reply.replyTo().tell(reply.messageFor(state));
+    private boolean tryReply(HandledCommand<Event, State> handled) {
+        CommandOrigin origin = handled.origin;
+        if (isTracked(origin)) {
+            EffectQueue queue = queueOf(handled.entityId);
+            Address recipient = recipientOf(origin);
+            boolean mayShareRecipient = queue.hasForwardedReply || isForwarded(origin);
+            if ((mayShareRecipient && !queue.haveRepliesArrived(deliveries.throughProxy(origin)))
+                    || (queue.lastStep > 0
+                            && recipient.hasGlobalScope()
+                            && !deliveries.haveArrived(recipient, queue.lastStep))) {
+                return false;
+            }
+            track(origin, queue);
+        }
+        answer(handled);
+        return true;
+    }
+
+    /** Returns whether later side effects must wait for the reply to this command. */
+    static boolean isTracked(CommandOrigin origin) {
+        return origin.header().acknowledges()
+                && origin.replyTo().isPresent()
+                && ReplyTargets.observesOrder(origin.replyTo().get());
+    }
+
+    private static Address recipientOf(CommandOrigin origin) {
+        return origin.replyTo().orElseThrow().path().address();
+    }
+
+    private static boolean isForwarded(CommandOrigin origin) {
+        return !recipientOf(origin).equals(origin.proxy().path().address());
+    }
+
+    private void track(CommandOrigin origin, EffectQueue queue) {
+        DeliveryTracker.Path path = deliveries.throughProxy(origin);
+        if (!queue.lastReplies.containsKey(path)) {
+            queue.lastReplies.keySet().removeIf(DeliveryTracker.Path::isSettled);
+        }
+        path.sent = Math.max(path.sent, origin.number());
+        queue.lastReplies.merge(path, origin.number(), Math::max);
+        queue.hasForwardedReply |= isForwarded(origin);
+    }
+
+    private void answer(HandledCommand<Event, State> handled) {
+        CommandResult result = handled.result();
+        handled.isAnswered = true;
+        respond(handled.origin, handled.isAskAnsweredDirectly ? new Done(result.number(), result.attempt()) : result);
+    }
+
+    /** Sends a command's result, and ends its trace. */
+    void respond(CommandOrigin origin, CommandResult result) {
+        replies.add(origin.proxy(), result);
+        if (origin.handling() != Handling.NONE) {
+            origin.handling()
+                    .ended(
+                            result instanceof Failed failed
+                                    ? failed.failure()
+                                            .name()
+                                            .toLowerCase(Locale.ROOT)
+                                            .replace('_', '-')
+                                    : "answered");
+        }
+    }
+
+    private boolean trySideEffect(HandledCommand<Event, State> handled, PostCommitSideEffect<State> step) {
+        EffectQueue queue = queueOf(handled.entityId);
+        if (!queue.haveRepliesArrived(null)) {
+            return false;
+        }
+        queue.lastStep = ++stepCount;
+        ActorRef<Object> ask =
+                handled.origin.replyTo().filter(ReplyTargets::isAsk).orElse(null);
+        if (ask == null) {
+            runSideEffect(step, handled.stateAfter);
         } else {
-            stopRequested = true;
+            handled.isAskAnsweredDirectly = HeldReplies.runForAsk(
+                    ask,
+                    handled.isAnswered || handled.isAskAnsweredDirectly,
+                    () -> runSideEffect(step, handled.stateAfter));
+        }
+        return true;
+    }
+
+    private void runSideEffect(PostCommitSideEffect<State> step, State state) {
+        try {
+            if (step instanceof PostCommitSideEffect.Run<State> callback) {
+                callback.callback().accept(state);
+            } else if (step instanceof PostCommitSideEffect.Reply<State> reply) {
+                HeldReplies.send(reply.replyTo(), reply.messageFor(state));
+            } else {
+                stopRequested = true;
+            }
+        } catch (Throwable e) {
+            log.error(
+                    "A side effect failed after its command was committed; the remaining side effects still run",
+                    ApplicationExceptionPolicy.contain(e));
         }
     }
 
-    /** Computes the reply of a command without events. */
-    private CommandResult readOnlyReply(HandledCommand<Event, State> handled, PostCommitSideEffect.Reply<State> reply) {
-        CommandOrigin origin = handled.origin;
-        long attempt = origin.header().attempt();
-        Object message;
-        try {
-            message = reply.messageFor(handled.stateAfter);
-        } catch (Throwable thrown) {
-            Throwable e = ApplicationExceptionPolicy.contain(thrown);
-            log.error(
-                    "The function that computes the reply threw an exception, for a command that persisted no events",
-                    e);
-            return new Failed(
-                    origin.number(),
-                    attempt,
-                    Failure.REJECTED,
-                    "Its reply function failed: " + ApplicationExceptionPolicy.describe(e));
-        }
-        if (origin.isLocal()) {
-            return new RepliedLocally(origin.number(), attempt, message);
-        }
-        try {
-            return new Replied(
-                    origin.number(),
-                    attempt,
-                    limits.reply(message, origin.header().acceptsChunks(), codec));
-        } catch (CodecException | RoundTripCheck.RoundTripException e) {
-            log.error("Cannot serialize a reply", e);
-            return new Failed(
-                    origin.number(), attempt, Failure.REJECTED, "Its reply cannot be sent: " + e.getMessage());
-        }
+    /** Returns the number of commands that wait for a delivery. */
+    int blockedCount() {
+        return blockedCount;
+    }
+
+    void forEachBlocked(Consumer<HandledCommand<Event, State>> action) {
+        blocked.forEach(queue -> queue.commands.forEach(action));
     }
 
     /** Returns whether an effect has requested that this replica stop. */

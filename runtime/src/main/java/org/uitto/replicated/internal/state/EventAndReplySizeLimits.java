@@ -20,22 +20,14 @@ import org.uitto.replicated.internal.session.ReplyBatcher;
 public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
     private final SizeLimit eventLimit;
     private final SizeLimit replyLimit;
-    private final Optional<LargeMessages> messages;
+    private final LargeMessages messages;
     private boolean isChunkingEnabled;
     private SizeLimit events;
     private Route route = Route.DIRECT;
 
-    /** Creates the limits of a group without chunking. */
-    EventAndReplySizeLimits(ReplicaSettings settings) {
-        this(settings, Optional.empty());
-    }
-
     /** @param messages the transport to other nodes */
     public EventAndReplySizeLimits(ReplicaSettings settings, LargeMessages messages) {
-        this(settings, Optional.of(messages));
-    }
 
-    private EventAndReplySizeLimits(ReplicaSettings settings, Optional<LargeMessages> messages) {
         this.eventLimit = settings.eventLimit();
         this.replyLimit = settings.replyLimit();
         this.messages = messages;
@@ -67,9 +59,7 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
     }
 
     private SizeLimit chunkedLimit(SizeLimit unchunked) {
-        return isChunkingEnabled
-                ? messages.map(transport -> transport.atLeast(unchunked)).orElse(unchunked)
-                : unchunked;
+        return isChunkingEnabled ? messages.atLeast(unchunked) : unchunked;
     }
 
     /** Returns the size limit for one command's events and reply. */
@@ -101,7 +91,6 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
 
     @Override
     public void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes) {
-        messages.ifPresentOrElse(
-                transport -> transport.tell(routeTo(proxy), proxy, results, lengthBytes), () -> proxy.tell(results));
+        messages.tell(routeTo(proxy), proxy, results, lengthBytes);
     }
 }

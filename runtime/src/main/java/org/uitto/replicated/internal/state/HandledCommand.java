@@ -1,40 +1,82 @@
 package org.uitto.replicated.internal.state;
 
-import java.util.Optional;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.ReadOnlyResult;
 
 /** A command that the leader has handled, and whose side effects are pending. */
-class HandledCommand<Event, State> {
+abstract class HandledCommand<Event, State> {
     final CommandOrigin origin;
+
+    /** The entity that it is for; null for the whole replicated actor. */
+    final @Nullable String entityId;
+
     final Effect<Event, State> effect;
     final State stateAfter;
-    /** The reply for the proxy; empty if it must still be computed from the state. */
-    final Optional<CommandResult> reply;
+
+    /** The index of the next step of its effect. */
+    int nextStep;
+
+    /** Whether its proxy has been sent a result. */
+    boolean isAnswered;
+
+    /** Whether it only marks the place of a reply that an earlier leader has stored, for the side effects that follow. */
+    boolean isRepeated;
+
+    /** Whether a side effect has sent a message to its ask. */
+    boolean isAskAnsweredDirectly;
 
     private HandledCommand(
-            CommandOrigin origin, Effect<Event, State> effect, State stateAfter, Optional<CommandResult> reply) {
+            CommandOrigin origin, @Nullable String entityId, Effect<Event, State> effect, State stateAfter) {
         this.origin = origin;
+        this.entityId = entityId;
         this.effect = effect;
         this.stateAfter = stateAfter;
-        this.reply = reply;
     }
 
-    /** A command without events, which waits until this node's leadership is confirmed. */
+    /** Returns the result for its proxy. */
+    abstract CommandResult result();
+
+    /** Returns whether the log may have its result, so that a later leader can find it. */
+    abstract boolean isLogged();
+
+    /** A command without events or side effects, which waits until this node's leadership is confirmed. */
     static final class Unconfirmed<Event, State> extends HandledCommand<Event, State> {
         /** The ticket of the confirmation that it waits for. */
         final long ticket;
 
+        private final ReadOnlyResult result;
+
         Unconfirmed(
-                CommandOrigin origin,
+                ReadOnlyResult result,
+                @Nullable String entityId,
                 Effect<Event, State> effect,
-                State stateAfter,
-                long ticket,
-                Optional<CommandResult> reply) {
-            super(origin, effect, stateAfter, reply);
+                State state,
+                long ticket) {
+            super(result.origin(), entityId, effect, state);
+            this.result = result;
             this.ticket = ticket;
+        }
+
+        /** Makes it the mark of a repeated reply. */
+        Unconfirmed<Event, State> asRepeated() {
+            isRepeated = true;
+            isAnswered = true;
+            return this;
+        }
+
+        @Override
+        CommandResult result() {
+            return result.toResult();
+        }
+
+        @Override
+        boolean isLogged() {
+            return result.isLogged();
         }
     }
 
@@ -42,19 +84,36 @@ class HandledCommand<Event, State> {
     static final class Proposed<Event, State> extends HandledCommand<Event, State> {
         /** The header of its log entry. */
         final CommandEntry entry;
+
         /** The size of the whole entry. */
         final int lengthBytes;
 
+        private final @Nullable CommandResult result;
+
+        /** @param result null if the entry only logs the result of an {@link Unconfirmed} command, which answers the proxy itself */
         Proposed(
                 CommandOrigin origin,
+                @Nullable String entityId,
                 Effect<Event, State> effect,
                 State stateAfter,
-                CommandResult reply,
+                @Nullable CommandResult result,
                 CommandEntry entry,
                 int lengthBytes) {
-            super(origin, effect, stateAfter, Optional.of(reply));
+            super(origin, entityId, effect, stateAfter);
+            this.result = result;
+            this.isAnswered = result == null;
             this.entry = entry;
             this.lengthBytes = lengthBytes;
+        }
+
+        @Override
+        CommandResult result() {
+            return Objects.requireNonNull(result);
+        }
+
+        @Override
+        boolean isLogged() {
+            return true;
         }
     }
 }

@@ -1,24 +1,23 @@
 package org.uitto.replicated.internal.state;
 
-import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.log.EntryKind;
-import org.uitto.log.EntryMetadata;
 import org.uitto.log.Payloads;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -29,22 +28,22 @@ import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
-import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.erasure.ErasingHost;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
-import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
@@ -54,13 +53,15 @@ import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandKey;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.Deduplicator;
+import org.uitto.replicated.internal.session.LeaderSession;
+import org.uitto.replicated.internal.session.ReadOnlyResult;
+import org.uitto.replicated.internal.session.ReadOnlyResults;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 import org.uitto.replicated.internal.state.HandledCommand.Unconfirmed;
-import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
  * The replica's state for one term as leader: the speculative state, which includes all handled commands, and the
@@ -80,6 +81,7 @@ public final class LeaderTermState<Command, Event, State> {
      * @param appliedIndex supplies the last applied index
      * @param clock milliseconds since the epoch
      * @param memory null if no memory limit applies
+     * @param hasFourthVersion whether the group has agreed on protocol version 4
      */
     public record LeadershipSetup(
             ValueCodec codec,
@@ -88,33 +90,19 @@ public final class LeaderTermState<Command, Event, State> {
             LongSupplier appliedIndex,
             ReplyBatcher replies,
             LongSupplier clock,
-            Logger log,
+            ActorContext<ReplicaInput> context,
             EventAndReplySizeLimits limits,
-            @Nullable GroupMemoryLimit memory) {
-        /** Creates a setup without chunking or a memory limit. */
-        public LeadershipSetup(
-                ValueCodec codec,
-                ReplicaSettings settings,
-                Sessions sessions,
-                LongSupplier appliedIndex,
-                ReplyBatcher replies,
-                LongSupplier clock,
-                Logger log) {
-            this(
-                    codec,
-                    settings,
-                    sessions,
-                    appliedIndex,
-                    replies,
-                    clock,
-                    log,
-                    new EventAndReplySizeLimits(settings),
-                    null);
-        }
-    }
+            @Nullable GroupMemoryLimit memory,
+            BooleanSupplier hasFourthVersion) {}
 
     /** A session's id is the index of its opening entry, and there is no index 0. */
     private static final long NO_SESSION = 0;
+
+    /** An upper bound for a command entry without its reply and events. */
+    private static final int MAX_HEADER_BYTES = 48;
+
+    /** Above this size, waiting until a proxy has its read-only results is cheaper than logging them. */
+    private static final int MAX_LOGGED_RESULT_BYTES = 256 * 1024;
 
     private final long term;
     private final CommandHandler<Command, Event, State> commandHandler;
@@ -127,7 +115,11 @@ public final class LeaderTermState<Command, Event, State> {
     private final EffectRunner<Event, State> effects;
     private final RejectedCommandLogger rejections;
     private final EventAndStateRoundTripCheck roundTrips;
-    private final Output entry = new Output(1024, -1);
+    private final @Nullable ErasingHost erasingHost;
+    private final CommandEntryWriter entries;
+    private final DeliveryTracker deliveries;
+    private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
+    private final Effect<Event, State> noEffect = Inside.effect(List.of(), List.of());
 
     private final PendingEffects<Event, State> waiting = new PendingEffects<>();
     private State speculative;
@@ -143,8 +135,6 @@ public final class LeaderTermState<Command, Event, State> {
 
     // The entries that the commands of the current batch propose.
     private Payloads.Builder proposals = new Payloads.Builder();
-    /** The schemas that are already logged in this term; see {@link PerTermEventSchemas}. */
-    private ClassShapes loggedSchemas = ClassShapes.NONE;
 
     private boolean needsConfirmation;
 
@@ -163,11 +153,14 @@ public final class LeaderTermState<Command, Event, State> {
         this.guard = behavior instanceof DefensiveCopyBehavior<?, ?, ?> guarded ? guarded.guard() : null;
         this.setup = setup;
         this.replies = setup.replies();
-        this.deduplicator =
-                new Deduplicator(uncommitted, setup.sessions(), replies, this::uncommittedKeys, this::ownerOf);
-        this.effects = new EffectRunner<>(setup.codec(), setup.limits(), setup.log());
+        this.deduplicator = new Deduplicator(
+                setup.sessions(), replies, this::unansweredKeys, this::ownerOf, setup.hasFourthVersion());
+        this.erasingHost = behavior instanceof ErasingHost erasing ? erasing : null;
+        this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
+        this.deliveries = new DeliveryTracker(term, replies, setup.context());
+        this.effects = new EffectRunner<>(replies, deliveries, setup.context().getLog());
         this.roundTrips = new EventAndStateRoundTripCheck(setup.codec().system(), false, () -> timeMillis);
-        this.rejections = new RejectedCommandLogger(setup::log);
+        this.rejections = new RejectedCommandLogger(setup.context()::getLog);
     }
 
     public long term() {
@@ -182,7 +175,6 @@ public final class LeaderTermState<Command, Event, State> {
                 timeMillis, settings.sessionExpiry().toMillis(), settings.maxSessions(), ownerOf(proxy));
         proposals.add(EntryKind.SESSION_OPENED, opening.toBytes());
         sessionRequesters.add(proxy);
-        deduplicator.removeExpired(settings.maxSessions(), timeMillis);
     }
 
     private long ownerOf(ActorRef<?> proxy) {
@@ -238,23 +230,47 @@ public final class LeaderTermState<Command, Event, State> {
         return taken;
     }
 
-    /**
-     * Returns whether the commands of {@code batch} should be handled, except for {@linkplain #deduplicator()
-     * duplicates}.
-     */
-    public boolean admits(CommandBatch batch) {
+    /** Queues {@code batch} in its session, and returns that; null if the batch is refused or stale. */
+    public @Nullable LeaderSession admit(CommandBatch batch) {
         advanceTime();
         return deduplicator.admit(batch, timeMillis);
     }
 
-    public Deduplicator deduplicator() {
-        return deduplicator;
+    /** Handles a proxy's acknowledgement, and returns its session; null if that is not open. */
+    public @Nullable LeaderSession acknowledge(ReplicaInput.Acknowledgement acknowledgement) {
+        advanceTime();
+        deliveries.onAcknowledged(acknowledgement);
+        LeaderSession session = deduplicator.find(acknowledgement.session(), timeMillis);
+        if (session != null) {
+            session.acknowledge(acknowledgement.firstUnanswered());
+        }
+        return session;
     }
 
-    private Set<CommandKey> uncommittedKeys() {
+    public DeliveryTracker deliveries() {
+        return deliveries;
+    }
+
+    private Set<CommandKey> unansweredKeys() {
         Set<CommandKey> keys = new HashSet<>();
-        waiting.forEachUncommitted(proposed -> keys.add(proposed.entry.key()));
+        forEachUnanswered(handled -> keys.add(handled.origin.key()));
         return keys;
+    }
+
+    private void forEachUnanswered(Consumer<HandledCommand<Event, State>> action) {
+        Consumer<HandledCommand<Event, State>> filter = handled -> {
+            if (!handled.isAnswered) {
+                action.accept(handled);
+            }
+        };
+        effects.forEachBlocked(filter);
+        waiting.forEach(filter);
+    }
+
+    /** Returns whether side effects are pending, which would not run if the leadership ended now. */
+    public boolean hasPendingSideEffects() {
+        return effects.blockedCount() > 0
+                || waiting.anyMatch(handled -> EffectRunner.hasSideEffects(handled.origin, handled.effect));
     }
 
     /** Returns the state after all handled commands, including the uncommitted ones. */
@@ -270,7 +286,7 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     private boolean holdsTooManyCopies() {
-        return guard != null && guard.isMemoryExhaustedBy(waiting.count());
+        return guard != null && guard.isMemoryExhaustedBy(waiting.count() + effects.blockedCount());
     }
 
     /**
@@ -282,146 +298,260 @@ public final class LeaderTermState<Command, Event, State> {
     public void handleInternal(Command command, ActorRef<ProxyInput> ignoreRef) {
         advanceTime();
         long number = nextInternalNumber++;
-        handle(
-                new CommandOrigin(
-                        ignoreRef,
-                        new BatchHeader(NO_SESSION, term, number, number, number, false),
-                        number,
-                        Optional.empty(),
-                        true),
-                command);
+        BatchHeader header = new BatchHeader(NO_SESSION, term, number, number, number, false);
+        if (!isFull()) {
+            runHandler(
+                    null,
+                    new CommandOrigin(ignoreRef, header, number, Optional.empty(), true),
+                    command,
+                    entityOf(command));
+        }
     }
 
-    /** Announces the next commands to the host, for prefetching. */
-    public void prefetch(List<?> commands) {
+    /** Announces the commands that are {@linkplain #handle handled} next. */
+    public void beginBatch(List<?> commands) {
+        deduplicator.beginBatch();
         if (host != null && commands.size() > 1) {
             host.prefetch(speculative, commands);
         }
     }
 
-    /** Handles one command on the speculative state. */
-    public void handle(CommandOrigin origin, Command command) {
-        if (isFull()) {
-            respond(
-                    origin,
-                    failed(
-                            origin,
-                            Failure.OVERLOADED,
-                            "The leader is overloaded: " + waiting.count() + " commands and "
-                                    + waiting.uncommittedBytes()
-                                    + " bytes of events are waiting to be committed (uitto.replica.max-uncommitted-commands,"
-                                    + " uitto.replica.max-uncommitted-bytes)"
-                                    + (holdsTooManyCopies()
-                                            ? ", each with a copy of a large mutable state; see docs/guide/behaviors.md"
-                                            : "")));
-            return;
+    private @Nullable String entityOf(Object command) {
+        return host == null ? null : host.addresseeOf(command);
+    }
+
+    /**
+     * Handles one command of {@code session} on the speculative state. A duplicate gets its original result, even if that leader had other classes.
+     *
+     * @param command a {@link CodecException} if it cannot be deserialized
+     * @return false if it has to wait in its session
+     */
+    @SuppressWarnings("unchecked")
+    public boolean handle(LeaderSession session, CommandOrigin origin, Object command) {
+        String entityId = entityOf(command);
+        boolean mustWait = session.mustWait(origin.number());
+        if (!mustWait && deduplicator.isDuplicate(session, origin)) {
+            if (!session.hasPassed(origin.number()) && EffectRunner.isTracked(origin)) {
+                needsConfirmation = true;
+                ReadOnlyResult none = new ReadOnlyResult(origin, null, null, replySerializer);
+                waiting.add(new Unconfirmed<>(none, entityId, noEffect, speculative, nextTicket).asRepeated());
+            }
+            origin.handling().ended("repeated");
+        } else if (isFull()) {
+            fail(origin, Failure.OVERLOADED, overloadMessage());
+            return true; // Later commands wait until the proxy has retried it or given it up.
+        } else if (!mustWait && command instanceof CodecException unreadable) {
+            reject(session, origin, null, String.valueOf(unreadable.getMessage()));
+        } else if (mustWait || !runHandler(session, origin, (Command) command, entityId)) {
+            origin.handling().ended("deferred");
+            return false;
         }
+        session.onHandled(origin.number());
+        return true;
+    }
+
+    private String overloadMessage() {
+        return "The leader is overloaded: " + waiting.count() + " commands and " + waiting.uncommittedBytes()
+                + " bytes of events are waiting to be committed (uitto.replica.max-uncommitted-commands,"
+                + " uitto.replica.max-uncommitted-bytes)"
+                + (holdsTooManyCopies()
+                        ? ", each with a copy of a large mutable state; see docs/guide/behaviors.md"
+                        : "");
+    }
+
+    /**
+     * Runs the command handler. Returns false if its effect is discarded, because the command has to wait in its session.
+     *
+     * @param session null for an internal command
+     */
+    private boolean runHandler(
+            @Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
+        String rejection;
         try {
             Effect<Event, State> effect = commandHandler.apply(speculative, command);
-            if (Inside.events(effect).isEmpty()) {
-                awaitConfirmation(origin, effect, Optional.empty());
+            if (!Inside.events(effect).isEmpty()) {
+                return propose(session, origin, entityId, effect, command);
+            } else if (session == null || !EffectRunner.hasSideEffects(origin, effect)) {
+                awaitConfirmation(session, resultOf(origin, effect), entityId, effect);
+            } else if (logOutdatedResults(session, origin, entityId)) {
+                // The entry keeps the next leader from repeating the side effects.
+                ReadOnlyResult result = resultOf(origin, effect);
+                log(result, entityId, effect, result.toResult(CommandResult.ANY_ATTEMPT));
             } else {
-                awaitCommit(origin, effect, command);
+                return false;
             }
+            return true;
         } catch (SlicesMovedException e) {
-            reject(origin, String.valueOf(e.getMessage()));
+            rejection = String.valueOf(e.getMessage());
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             rejections.logRejection(command, "cannot be replicated", e);
-            reject(origin, String.valueOf(e.getMessage()));
+            rejection = String.valueOf(e.getMessage());
         } catch (Throwable thrown) { // Crashing would not help, because the next leader would get the same command.
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             rejections.logRejection(command, "was not handled: its handler failed", e);
-            reject(origin, "Its handler failed: " + ApplicationExceptionPolicy.describe(e));
+            rejection = "Its handler failed: " + ApplicationExceptionPolicy.describe(e);
         }
+        reject(session, origin, entityId, rejection);
+        return true;
     }
 
     /**
      * Rejects a command. The rejection is sent only after leadership is confirmed, because an earlier attempt may be in
      * another node's log, and would take effect if that node became leader.
      */
-    public void reject(CommandOrigin origin, String message) {
-        awaitConfirmation(
-                origin, Inside.effect(List.of(), List.of()), Optional.of(failed(origin, Failure.REJECTED, message)));
+    private void reject(
+            @Nullable LeaderSession session, CommandOrigin origin, @Nullable String entityId, String reason) {
+        awaitConfirmation(session, new ReadOnlyResult(origin, null, reason, replySerializer), entityId, noEffect);
     }
 
-    private void respond(CommandOrigin origin, CommandResult result) {
-        replies.add(origin.proxy(), result);
-        if (origin.handling() != Handling.NONE) {
-            origin.handling()
-                    .ended(
-                            result instanceof Failed failed
-                                    ? failed.failure()
-                                            .name()
-                                            .toLowerCase(Locale.ROOT)
-                                            .replace('_', '-')
-                                    : "answered");
+    private void fail(CommandOrigin origin, Failure failure, String message) {
+        effects.respond(origin, new Failed(origin.number(), origin.header().attempt(), failure, message));
+    }
+
+    /** Computes the result of a command without events. */
+    private ReadOnlyResult resultOf(CommandOrigin origin, Effect<Event, State> effect) {
+        try {
+            Object reply = EffectRunner.replyFor(origin, effect, speculative);
+            return new ReadOnlyResult(
+                    origin, reply, reply == null ? EffectRunner.unhandledReason(effect) : null, replySerializer);
+        } catch (Throwable thrown) {
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            setup.context()
+                    .getLog()
+                    .error(
+                            "The function that computes the reply threw an exception, for a command that persisted no events",
+                            e);
+            return new ReadOnlyResult(
+                    origin,
+                    null,
+                    "Its reply function failed: " + ApplicationExceptionPolicy.describe(e),
+                    replySerializer);
         }
     }
 
-    private static Failed failed(CommandOrigin origin, Failure failure, String message) {
-        return new Failed(origin.number(), origin.header().attempt(), failure, message);
+    private ByteString serializeReadOnlyReply(Object reply, CommandOrigin origin) throws CodecException {
+        try {
+            return setup.limits().reply(reply, origin.header().acceptsChunks(), setup.codec());
+        } catch (CodecException | RoundTripCheck.RoundTripException e) {
+            if (!origin.isLocal()) {
+                setup.context().getLog().error("Cannot serialize a reply", e);
+            }
+            throw e;
+        }
     }
 
-    private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<CommandResult> result) {
-        if (EffectRunner.hasNothingToRun(origin, effect) && result.isEmpty()) {
-            respond(origin, new Done(origin.number(), origin.header().attempt()));
+    /** Even a command without a reply waits, because a deposed leader may have ignored it on a stale state. */
+    private void awaitConfirmation(
+            @Nullable LeaderSession session,
+            ReadOnlyResult result,
+            @Nullable String entityId,
+            Effect<Event, State> effect) {
+        if (session != null) {
+            // Before version 4, the next leader cannot tell a harmless gap in the log from one that an earlier release
+            // has left.
+            session.results().add(result, setup.hasFourthVersion().getAsBoolean() ? entityId : null);
+        } else if (Inside.steps(effect).isEmpty()) {
             return;
         }
         needsConfirmation = true;
-        waiting.add(new Unconfirmed<>(origin, effect, speculative, nextTicket, result));
+        waiting.add(new Unconfirmed<>(result, entityId, effect, speculative, nextTicket));
     }
 
-    private void awaitCommit(CommandOrigin origin, Effect<Event, State> effect, Command command) throws CodecException {
+    /**
+     * Logs the results that the command of {@code origin} would outdate; see {@link ReadOnlyResults}. Returns false if the command has to
+     * wait for their acknowledgement instead.
+     */
+    private boolean logOutdatedResults(LeaderSession session, CommandOrigin origin, @Nullable String entityId)
+            throws CodecException {
+        List<ReadOnlyResult> outdated = session.results().outdatedBy(entityId);
+        if (outdated.isEmpty()) {
+            return true;
+        }
+        long maxTotalBytes = origin.header().acknowledges() ? MAX_LOGGED_RESULT_BYTES : Long.MAX_VALUE;
+        if (!ReadOnlyResults.canLog(outdated, maxStoredReplyBytes(), maxTotalBytes)) {
+            session.awaitAcknowledgement(
+                    outdated.get(outdated.size() - 1).origin().number());
+            return false;
+        }
+        for (ReadOnlyResult result : outdated) {
+            log(result, entityId, noEffect, null);
+            session.results().onLogged(result);
+        }
+        return true;
+    }
+
+    private int maxStoredReplyBytes() {
+        return setup.limits().events().maxBytes() - MAX_HEADER_BYTES;
+    }
+
+    /** Proposes an entry without events, which stores {@code result} in its session. */
+    private void log(
+            ReadOnlyResult result,
+            @Nullable String entityId,
+            Effect<Event, State> effect,
+            @Nullable CommandResult answer)
+            throws CodecException {
+        byte[] stored = result.toStored();
+        Optional<byte[]> reply = stored.length == 0
+                ? Optional.empty()
+                : Optional.of(stored.length > maxStoredReplyBytes() ? SessionReplyCache.evicted() : stored);
+        CommandEntry written = entries.write(result.origin(), timeMillis, List.of(), reply);
+        waiting.add(new Proposed<>(
+                result.origin(), entityId, effect, speculative, answer, written, entries.propose(written, proposals)));
+    }
+
+    /** Proposes the events of {@code effect}, or rejects the command. Returns false if it has to wait in its session. */
+    private boolean propose(
+            @Nullable LeaderSession session,
+            CommandOrigin origin,
+            @Nullable String entityId,
+            Effect<Event, State> effect,
+            Command command)
+            throws CodecException {
+        List<Event> events = Inside.events(effect);
         State after = speculative;
-        for (Event event : Inside.events(effect)) {
+        for (Event event : events) {
             after = eventHandler.apply(after, event);
             if (after == null) { // A null state could be written to a snapshot, but not read back.
                 throw new IllegalStateException("The event handler returned null for "
                         + event.getClass().getName() + "; the state after an event must not be null");
             }
         }
-        Optional<String> lackOfMemory = setup.memory() == null
-                ? Optional.empty()
-                : setup.memory().rejection(speculative, Inside.events(effect), after);
+        Optional<String> lackOfMemory =
+                setup.memory() == null ? Optional.empty() : setup.memory().rejection(speculative, events, after);
         if (lackOfMemory.isPresent()) {
-            reject(origin, lackOfMemory.get());
-            return;
+            reject(session, origin, entityId, lackOfMemory.get());
+            return true;
+        } else if (session != null && !logOutdatedResults(session, origin, entityId)) {
+            return false;
         }
-        Optional<Object> reply = effects.replyFor(origin, effect, after);
-        Optional<byte[]> replyBytes = reply.isEmpty() ? Optional.empty() : serializeReply(reply.get(), origin, command);
-        CommandEntry written = writeEntry(origin, Inside.events(effect), replyBytes);
-        ClassShapes schemas = setup.codec().takeSchemas();
-        boolean hasNewSchemas = !loggedSchemas.holds(schemas);
-        if (hasNewSchemas && replyBytes.isPresent()) {
-            replyBytes = Optional.of(setup.codec().withSchemas(replyBytes.get(), schemas));
-            written = writeEntry(origin, Inside.events(effect), replyBytes);
-        }
-        int lengthBytes = entry.position();
-        SizeLimit limit = setup.limits().eventsFor(origin, replyBytes);
-        if (lengthBytes > limit.maxBytes()) {
-            reject(origin, "Its events and its reply have " + lengthBytes + " bytes or more; " + limit.inWords());
-            return;
+        Object reply = EffectRunner.replyFor(origin, effect, after);
+        CommandEntry written = entries.write(
+                origin, timeMillis, events, reply == null ? Optional.empty() : serializeReply(reply, origin, command));
+        SizeLimit limit = setup.limits().eventsFor(origin, written.reply());
+        if (entries.lengthBytes() > limit.maxBytes()) {
+            reject(
+                    session,
+                    origin,
+                    entityId,
+                    "Its events and its reply have " + entries.lengthBytes() + " bytes or more; " + limit.inWords());
+            return true;
         }
         if (host == null) { // A host checks the values of its entities.
-            roundTrips.require(Inside.events(effect), after);
+            roundTrips.require(events, after);
         }
-        if (hasNewSchemas) {
-            loggedSchemas = loggedSchemas.and(schemas);
-            if (replyBytes.isEmpty()) {
-                proposals.add(
-                        EntryKind.NO_OP,
-                        EntryMetadata.NONE
-                                .with(EntryMetadata.CLASS_SCHEMAS, schemas.toBytes())
-                                .toBytes());
+        speculative = after;
+        for (Event event : events) {
+            if (erasingHost != null && erasingHost.impactOf(event) != ErasingHost.Impact.NONE) {
+                deduplicator.onErasure();
             }
         }
-        proposals.add(EntryKind.EVENTS, entry.getBuffer(), 0, lengthBytes);
-        BufferTrimmer.reset(entry);
-        speculative = after;
-        CommandResult result = origin.isLocal() && reply.isPresent()
-                ? new RepliedLocally(origin.number(), CommandResult.ANY_ATTEMPT, reply.get())
-                : CommandResult.ofCommitted(origin.number(), replyBytes.orElse(new byte[0]));
-        waiting.add(new Proposed<>(origin, effect, after, result, written, lengthBytes));
+        CommandResult result = origin.isLocal() && reply != null
+                ? new RepliedLocally(origin.number(), CommandResult.ANY_ATTEMPT, reply)
+                : CommandResult.ofCommitted(origin.number(), written.reply().orElse(new byte[0]));
+        waiting.add(
+                new Proposed<>(origin, entityId, effect, after, result, written, entries.propose(written, proposals)));
+        return true;
     }
 
     /**
@@ -436,22 +566,6 @@ public final class LeaderTermState<Command, Event, State> {
             }
             throw e;
         }
-    }
-
-    private CommandEntry writeEntry(CommandOrigin origin, List<Event> events, Optional<byte[]> reply)
-            throws CodecException {
-        BufferTrimmer.reset(entry);
-        boolean isReplyLarge = setup.limits().isChunkingEnabled()
-                && reply.filter(SessionReplyCache::isLarge).isPresent();
-        CommandEntry command = CommandEntry.of(origin, timeMillis, reply, isReplyLarge);
-        command.write(entry);
-        SizeLimit limit = setup.limits().events();
-        for (Event event : events) {
-            if (entry.position() <= limit.maxBytes()) { // Once over the limit, the entry is rejected anyway.
-                setup.codec().append(event, entry, limit);
-            }
-        }
-        return command;
     }
 
     /** Removes and returns the entries proposed since the last call, for Raft to replicate. */
@@ -479,7 +593,9 @@ public final class LeaderTermState<Command, Event, State> {
     /** Marks the oldest uncommitted command of this term as committed, and returns it. */
     Proposed<Event, State> committed() {
         Proposed<Event, State> proposed = waiting.committed();
-        proposed.origin.handling().committed(setup.appliedIndex().getAsLong());
+        if (!proposed.isAnswered) {
+            proposed.origin.handling().committed(setup.appliedIndex().getAsLong());
+        }
         return proposed;
     }
 
@@ -495,11 +611,13 @@ public final class LeaderTermState<Command, Event, State> {
         }
     }
 
-    /** Runs the side effects that are ready, in command order. */
+    /** Runs the side effects that are ready, in command order, and sends the results. */
     public void runReadyEffects() {
+        effects.resume();
         for (HandledCommand<Event, State> ready = waiting.nextReady(); ready != null; ready = waiting.nextReady()) {
-            respond(ready.origin, effects.run(ready));
+            effects.run(ready);
         }
+        deliveries.sendRequests();
     }
 
     /** Returns whether an effect has requested that this replica stop. */
@@ -509,11 +627,9 @@ public final class LeaderTermState<Command, Event, State> {
 
     /** Fails all waiting commands, because this leadership has ended. The next leader can determine their outcome. */
     public void abandon() {
-        waiting.forEach(handled -> respond(
+        forEachUnanswered(handled -> fail(
                 handled.origin,
-                failed(
-                        handled.origin,
-                        handled instanceof Proposed ? Failure.LEADERSHIP_LOST : Failure.NOT_LEADER,
-                        "Leadership of term " + term + " was lost before the commit was confirmed")));
+                handled.isLogged() ? Failure.LEADERSHIP_LOST : Failure.NOT_LEADER,
+                "Leadership of term " + term + " was lost before the commit was confirmed"));
     }
 }

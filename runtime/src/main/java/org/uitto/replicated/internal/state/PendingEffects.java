@@ -1,7 +1,10 @@
 package org.uitto.replicated.internal.state;
 
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 import org.uitto.replicated.internal.state.HandledCommand.Unconfirmed;
@@ -91,23 +94,16 @@ final class PendingEffects<Event, State> {
     }
 
     void forEach(Consumer<HandledCommand<Event, State>> action) {
-        forEachFrom(first, action);
-    }
-
-    void forEachUncommitted(Consumer<Proposed<Event, State>> action) {
-        forEachFrom(firstUncommitted, handled -> {
-            if (handled instanceof Proposed<Event, State> proposed) {
-                action.accept(proposed);
-            }
-        });
-    }
-
-    private void forEachFrom(long start, Consumer<HandledCommand<Event, State>> action) {
-        for (long position = start; position < end; position++) {
+        for (long position = first; position < end; position++) {
             @Nullable HandledCommand<Event, State> handled = ring[indexOf(position)];
             if (handled != null) {
                 action.accept(handled);
             }
         }
+    }
+
+    boolean anyMatch(Predicate<HandledCommand<Event, State>> condition) {
+        return LongStream.range(first, end)
+                .anyMatch(position -> condition.test(Objects.requireNonNull(ring[indexOf(position)])));
     }
 }

@@ -169,10 +169,19 @@ class ReplicatedSerializationTest {
                 Arguments.of( // Version 0.1 reads this like the previous message.
                         new CommandBatch(
                                 ref(),
-                                new BatchHeader(9, 5, 7, 300, 299, true, true),
+                                new BatchHeader(9, 5, 7, 300, 299, true, true, false),
                                 new SerializedCommands(2, bytes)),
                         153,
                         REF + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
+                Arguments.of( // Versions 0.2 and 0.3 read this like the previous message.
+                        new CommandBatch(
+                                ref(),
+                                new BatchHeader(9, 5, 7, 300, 299, true, true, true),
+                                new SerializedCommands(2, bytes)),
+                        153,
+                        REF + "09" + "05" + "878000" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
+                Arguments.of(new ProxyInput.RequestAcknowledgement(5, 9, 300, true), 497, "05" + "09" + "ac02" + "01"),
+                Arguments.of(new ReplicaInput.Acknowledgement(9, 300), 498, "09" + "ac02"),
                 Arguments.of(new GetReadIndex(ref(), 7), 157, REF + "07"),
                 Arguments.of(new ReadIndexReply(7, 300), 158, "07ac02"),
                 Arguments.of(

@@ -152,12 +152,12 @@ class ProxyTest {
         harness.announceLeader(1, "x");
         harness.proxy.tell(new Words.Say("one", target.getRef()));
         CommandBatch lost = harness.batchAt("x");
-        assertEquals(new BatchHeader(70, 1, 1, 1, 1, false, true), lost.header());
+        assertEquals(new BatchHeader(70, 1, 1, 1, 1, false, true, true), lost.header());
 
         harness.announceLeader(2, "y");
         CommandBatch again = harness.batchAt("y");
         assertEquals(List.of("one"), words(again));
-        assertEquals(new BatchHeader(70, 2, 2, 1, 1, true, true), again.header());
+        assertEquals(new BatchHeader(70, 2, 2, 1, 1, true, true, true), again.header());
         harness.answer(harness.replied(first(lost), "by the first, late"));
         harness.answer(harness.replied(first(again), "by the second"));
 
@@ -259,7 +259,7 @@ class ProxyTest {
         harness.inbox.tell(new SessionUnknown(refused.header().attempt()));
         CommandBatch again = harness.batchAt("x");
 
-        assertEquals(new BatchHeader(99, 1, 2, 1, 1, false, true), again.header());
+        assertEquals(new BatchHeader(99, 1, 2, 1, 1, false, true, true), again.header());
         harness.answer(harness.replied(first(again), "done"));
         assertReply("done", reply);
     }
@@ -496,7 +496,7 @@ class ProxyTest {
                         .map(StreamedCommandResults.StreamResult::ticket)
                         .toList());
         assertEquals(
-                List.of(new StreamedCommandResults.Reply(41, "one"), new StreamedCommandResults.Reply(40, "zero")),
+                List.of(new StreamedCommandResults.Reply(40, "zero"), new StreamedCommandResults.Reply(41, "one")),
                 answered.results());
         shared.expectNoMessage(Duration.ofMillis(20));
     }
@@ -507,5 +507,51 @@ class ProxyTest {
         harness.tell("one");
 
         assertEquals(List.of("one"), words(harness.batchAt("x")));
+    }
+
+    @Test
+    void deliversRepliesInTheOrderOfTheCommands() throws Exception {
+        TestProbe<String> target = harness.kit.createTestProbe();
+        harness.announceLeader(1, "x");
+        harness.proxy.tell(new Words.Say("one", target.getRef()));
+        CommandBatch first = harness.batchAt("x");
+        harness.proxy.tell(new Words.Say("two", target.getRef()));
+
+        harness.answer(harness.read(harness.batchAt("x"), "second"));
+        harness.answer(harness.read(first, "first"));
+
+        assertEquals(List.of("first", "second"), target.receiveSeveralMessages(2, TIMEOUT));
+    }
+
+    @Test
+    void discardsAReadThatFollowsARetriedCommand() throws Exception {
+        harness.announceLeader(1, "x");
+        harness.tell("one");
+        harness.batchAt("x");
+        CompletableFuture<String> reply = harness.say("two");
+        harness.answer(harness.read(harness.batchAt("x"), "without one"));
+
+        harness.announceLeader(2, "y");
+        assertEquals(List.of("one", "two"), words(harness.batchAt("y")));
+        harness.answer(harness.replied(1, "done"));
+        harness.answer(harness.replied(2, "with one"));
+
+        assertReply("with one", reply);
+    }
+
+    @Test
+    void aTellTimesOutOnlyWithoutProgress() throws Exception {
+        UndeliveredCommands undelivered = UndeliveredCommands.get(harness.kit.system());
+        harness.announceLeader(1, "x");
+        harness.proxy.tell(new Words.Say("one", harness.kit.system().ignoreRef()));
+        harness.proxy.tell(new Words.Say("two", harness.kit.system().ignoreRef()));
+        harness.batchAt("x");
+        harness.advance(Duration.ofSeconds(15));
+        harness.answer(harness.replied(1, "done"));
+
+        harness.advance(Duration.ofSeconds(15));
+        assertEquals(0, undelivered.count());
+        harness.advance(Duration.ofSeconds(7));
+        assertEquals(1, undelivered.count());
     }
 }

@@ -72,7 +72,7 @@ class CommandHandlingTest {
     }
 
     @Test
-    void aCommandWithoutEventsOrReplyCompletesImmediately() throws Exception {
+    void aCommandWithoutEventsOrReplyNeedsOnlyAConfirmation() throws Exception {
         try (ReplicaHarness harness = new ReplicaHarness()) {
             harness.lead(1);
 
@@ -81,11 +81,13 @@ class CommandHandlingTest {
                     act((effect, state) -> effect.unhandled()),
                     act((effect, state) -> effect.noReply()),
                     act((effect, state) -> effect.persist(List.of())));
+            harness.assertNoMessages();
+            confirm(harness);
 
             assertEquals(
                     List.of(
                             new Done(number, 1),
-                            new Done(number + 1, 1),
+                            new Failed(number + 1, 1, Failure.REJECTED, "It is unhandled in the current state"),
                             new Done(number + 2, 1),
                             new Done(number + 3, 1)),
                     harness.results());
@@ -94,15 +96,14 @@ class CommandHandlingTest {
     }
 
     @Test
-    void aStepWithoutEventsWaitsForAConfirmation() throws Exception {
+    void aStepWithoutEventsWaitsForItsLogEntry() throws Exception {
         try (ReplicaHarness harness = new ReplicaHarness()) {
             List<String> ran = new CopyOnWriteArrayList<>();
             harness.lead(1);
             harness.sendLocal(act((effect, state) -> effect.none().thenRun(() -> ran.add("ran"))));
             harness.awaitProcessed();
             assertEquals(List.of(), ran);
-
-            confirm(harness);
+            harness.committed(harness.proposed());
 
             harness.results();
             assertEquals(List.of("ran"), ran);
@@ -131,18 +132,21 @@ class CommandHandlingTest {
         try (ReplicaHarness harness = new ReplicaHarness()) {
             harness.lead(1);
             harness.sendLocal(harness.say("one"), act((effect, state) -> effect.stop()));
-            EntryBatch entry = harness.proposed();
-            ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
+            EntryBatch entries = harness.proposed();
             harness.sendLocal(harness.say("two"));
             harness.proposed();
-
-            harness.committed(entry);
+            harness.committed(entries.upTo(entries.firstIndex()));
             assertEquals("one", harness.reply());
-            harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
+
+            harness.committed(entries.from(entries.lastIndex()));
 
             harness.asker.expectTerminated(harness.replica, TIMEOUT);
             assertEquals(
-                    List.of("LeadershipGained[term=1] []", "Applied[index=3] [one]", "LeadershipLost[term=1] [one]"),
+                    List.of(
+                            "LeadershipGained[term=1] []",
+                            "Applied[index=3] [one]",
+                            "Applied[index=4] [one]",
+                            "LeadershipLost[term=1] [one]"),
                     harness.signals);
             assertInstanceOf(Done.class, harness.results().get(0), "the first word");
             assertInstanceOf(Done.class, harness.results().get(0), "the stop");
@@ -179,7 +183,7 @@ class CommandHandlingTest {
             assertEquals(
                     Failure.REJECTED,
                     assertInstanceOf(Failed.class, answers.get(1)).failure());
-            assertEquals(1, proposed.payloads().count());
+            assertEquals(3, proposed.payloads().count(), "the rejections are logged before the write");
             harness.committed(proposed);
             assertEquals("whole", harness.reply());
         }
@@ -229,6 +233,7 @@ class CommandHandlingTest {
             confirm(harness);
             assertEquals("one", harness.reply());
             assertEquals("one", harness.reply());
+            harness.acknowledgeAll();
             harness.sendLocal(harness.say("two"));
             harness.committed(harness.proposed());
             assertEquals("one two", harness.reply());
@@ -249,6 +254,7 @@ class CommandHandlingTest {
 
             harness.committed(harness.proposed());
             harness.reply();
+            harness.acknowledgeAll();
             harness.sendLocal(harness.say("again"));
             assertEquals(1, harness.proposed().payloads().count());
         }

@@ -4,12 +4,16 @@ import com.esotericsoftware.kryo.io.Input;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Map;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -28,6 +32,7 @@ import org.uitto.log.EntryKind;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Payloads;
+import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
@@ -35,6 +40,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
@@ -43,11 +49,13 @@ import org.uitto.replicated.internal.proxy.PendingCommand;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.replicated.internal.proxy.ReplyHandler;
 import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.LeaderSession;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.LeaderTermState;
 import org.uitto.replicated.internal.state.LeaderTermState.LeadershipSetup;
 import org.uitto.replicated.internal.state.ReplicaSettings;
@@ -99,6 +107,7 @@ public class CommandPathBenchmark {
             (command, failure) -> {
                 throw new AssertionError(failure);
             });
+    private final ActorContext<ReplicaInput> context = stubContext();
     private final Tally tally = new Tally();
     private final Words.Say command = new Words.Say("w".repeat(100), asker);
     private final EntryBatch opening = new EntryBatch(
@@ -123,7 +132,7 @@ public class CommandPathBenchmark {
     private CommandPacker.Packed packBatch() {
         ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
         for (int i = 0; i < BATCH; i++) {
-            waiting.add(new PendingCommand(command, ReplyHandler.of(command), 0));
+            waiting.add(new PendingCommand(command, ReplyHandler.of(command, (failed, reason) -> {}), 0));
         }
         return packer.serialized(waiting).orElseThrow();
     }
@@ -148,26 +157,45 @@ public class CommandPathBenchmark {
         return handleBatch();
     }
 
+    /** Returns a context for the calling thread. */
+    private static ActorContext<ReplicaInput> stubContext() {
+        CompletableFuture<ActorContext<ReplicaInput>> context = new CompletableFuture<>();
+        BehaviorTestKit.create(Behaviors.<ReplicaInput>setup(given -> {
+            context.complete(given);
+            return Behaviors.empty();
+        }));
+        return context.join();
+    }
+
     private Payloads handleBatch() {
+        Sessions sessions = new Sessions();
+        sessions.open(SESSION, new SessionEntry(TIME_MILLIS, 60_000, 10));
+        ReplicaSettings settings = new ReplicaSettings(BATCH, 1 << 30, 1 << 20, 1 << 20, Long.MAX_VALUE, LONG, 10);
         LeaderTermState<Words.Say, Words.Said, Long> leadership = new LeaderTermState<>(
                 1,
-                new SpeculativeState<>(0L, Set.of(), Map.of(), TIME_MILLIS, Lineage.UNKNOWN),
+                new SpeculativeState<>(0L, TIME_MILLIS, Lineage.UNKNOWN),
                 tally,
                 new LeadershipSetup(
                         codec,
-                        new ReplicaSettings(BATCH, 1 << 30, 1 << 20, 1 << 20, Long.MAX_VALUE, LONG, 10),
-                        new Sessions(),
+                        settings,
+                        sessions,
                         () -> SESSION,
                         new ReplyBatcher(1 << 20, answers -> {
                             throw new AssertionError(answers);
                         }),
                         () -> TIME_MILLIS,
-                        kit.system().log()));
+                        context,
+                        new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system())),
+                        null,
+                        () -> true));
         BatchHeader header = new BatchHeader(SESSION, 1, 1, 1, 1, false);
+        LeaderSession session = Objects.requireNonNull(leadership.admit(
+                new ReplicaInput.CommandBatch(proxy, header, new ReplicaInput.LocalCommands(List.of(command)))));
         codec.beginBatch();
         try {
             for (int i = 0; i < BATCH; i++) {
-                leadership.handle(new CommandOrigin(proxy, header, 1 + i, ReplyTargets.of(command), false), command);
+                leadership.handle(
+                        session, new CommandOrigin(proxy, header, 1 + i, ReplyTargets.of(command), false), command);
             }
         } finally {
             codec.endBatch();

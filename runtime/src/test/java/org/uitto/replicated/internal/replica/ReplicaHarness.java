@@ -83,6 +83,9 @@ public final class ReplicaHarness implements AutoCloseable {
     long firstUnanswered = 1;
     long term;
 
+    /** Whether the proxy of the test answers requests for acknowledgements. */
+    boolean acknowledges;
+
     public ReplicaHarness() throws Exception {
         this(DEFAULT_SETTINGS);
     }
@@ -185,10 +188,17 @@ public final class ReplicaHarness implements AutoCloseable {
         return entryOf(ofTerm, word, Optional.empty());
     }
 
+    /** Returns the entry of a command whose predecessor is neither logged nor acknowledged. */
+    EntryBatch entryAfterGap(long ofTerm, String word) throws CodecException {
+        nextNumber++;
+        return entryOf(ofTerm, word);
+    }
+
     /** Also stores the serialized reply in the entry. */
     EntryBatch entryOf(long ofTerm, String word, Optional<byte[]> reply) throws CodecException {
-        BatchHeader header = new BatchHeader(SESSION, ofTerm, 1, nextNumber, nextNumber, false);
+        BatchHeader header = new BatchHeader(SESSION, ofTerm, 1, nextNumber, firstUnanswered, false);
         CommandOrigin origin = new CommandOrigin(mailbox, header, nextNumber++, Optional.empty(), false);
+        acknowledgeAll();
         Output body = new Output(64, -1);
         CommandEntry.of(origin, TIME_MILLIS, reply, false).write(body);
         codec.append(new Words.Said(word), body);
@@ -237,7 +247,17 @@ public final class ReplicaHarness implements AutoCloseable {
         send(new SerializedCommands(1, ByteString.fromArray(bytes)), number, true);
     }
 
-    /** Sends a command in a message that later messages have overtaken. */
+    /** Sends local commands under the given numbers. */
+    void sendNumbered(long firstNumber, boolean isRetry, Words.Command... commands) {
+        send(new LocalCommands(List.of((Object[]) commands)), firstNumber, isRetry);
+    }
+
+    /** Makes the next batch report that all earlier commands are complete. */
+    void acknowledgeAll() {
+        firstUnanswered = nextNumber;
+    }
+
+    /** Sends a command under the attempt of the previous message. */
     void sendStale(Words.Command command) {
         nextAttempt--;
         sendLocal(command);
@@ -250,8 +270,15 @@ public final class ReplicaHarness implements AutoCloseable {
     }
 
     private void send(ReplicaInput.CommandPayload payload, long number, boolean resend) {
-        BatchHeader header =
-                new BatchHeader(SESSION, term, nextAttempt++, number, Math.min(number, firstUnanswered), resend);
+        BatchHeader header = new BatchHeader(
+                SESSION,
+                term,
+                nextAttempt++,
+                number,
+                Math.min(number, firstUnanswered),
+                resend,
+                acknowledges,
+                acknowledges);
         replica.tell(new CommandBatch(mailbox, header, payload));
     }
 

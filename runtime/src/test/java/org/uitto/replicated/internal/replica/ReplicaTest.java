@@ -159,7 +159,7 @@ class ReplicaTest {
             "C21 C20 when leadership is lost, pending writes fail with LEADERSHIP_LOST and pending reads with NOT_LEADER")
     void failsEachPendingCommandOnceWhenLeadershipIsLost() {
         harness.lead(1);
-        long number = harness.sendLocal(harness.say("one"), harness.recall(), harness.say("two"));
+        long number = harness.sendLocal(harness.say("one"), harness.say("two"), harness.recall());
         harness.proposed();
         harness.awaitProcessed();
 
@@ -167,7 +167,7 @@ class ReplicaTest {
 
         List<CommandResult> answers = harness.results();
         assertEquals(
-                List.of(Failure.LEADERSHIP_LOST, Failure.NOT_LEADER, Failure.LEADERSHIP_LOST),
+                List.of(Failure.LEADERSHIP_LOST, Failure.LEADERSHIP_LOST, Failure.NOT_LEADER),
                 answers.stream().map(ReplicaTest::failureOf).toList());
         assertEquals(
                 List.of(number, number + 1, number + 2),
@@ -186,6 +186,7 @@ class ReplicaTest {
 
         harness.committed(entries.upTo(entries.firstIndex()));
         harness.assertNoMessages();
+        harness.acknowledgeAll();
         harness.lead(3).sendLocal(harness.recall());
         ConfirmReads confirm = harness.raft.expectMessageClass(ConfirmReads.class, TIMEOUT);
         harness.notices.tell(new ReadsReady(List.of(confirm.ticket())));
@@ -280,7 +281,7 @@ class ReplicaTest {
     }
 
     @Test
-    void ignoresAnOvertakenBatch() throws Exception {
+    void ignoresARepeatedAttempt() throws Exception {
         harness.lead(1);
         harness.sendRemote(harness.say("one"));
         harness.committed(harness.proposed());

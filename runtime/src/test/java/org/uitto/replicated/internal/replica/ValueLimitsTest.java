@@ -36,7 +36,7 @@ class ValueLimitsTest {
     private static CommandOrigin origin(boolean supportsChunking) {
         return new CommandOrigin(
                 KIT.<ProxyInput>createTestProbe().getRef(),
-                new BatchHeader(1, 1, 1, 1, 1, false, supportsChunking),
+                new BatchHeader(1, 1, 1, 1, 1, false, supportsChunking, false),
                 1,
                 Optional.empty(),
                 false);

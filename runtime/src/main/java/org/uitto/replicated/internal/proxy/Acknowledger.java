@@ -1,0 +1,68 @@
+package org.uitto.replicated.internal.proxy;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
+import org.uitto.replicated.internal.protocol.RemoteFlush;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Acknowledgement;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
+
+/** Tells the leader, on request, how far a proxy has delivered its replies. Not thread-safe. */
+final class Acknowledger {
+
+    private final ActorContext<?> context;
+    private final CommandQueue commands;
+
+    /** The other actor systems to which replies were forwarded since the last acknowledgement. */
+    private final Set<Address> forwardedTo = new HashSet<>();
+
+    private CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
+    private @Nullable RequestAcknowledgement open;
+    private long acknowledged;
+
+    Acknowledger(ActorContext<?> context, CommandQueue commands) {
+        this.context = context;
+        this.commands = commands;
+    }
+
+    /** Records that a reply has been sent to {@code recipient}. */
+    void onReplied(ActorRef<?> recipient) {
+        if (ReplyTargets.observesOrder(recipient) && recipient.path().address().hasGlobalScope()) {
+            forwardedTo.add(recipient.path().address());
+        }
+    }
+
+    void onRequest(RequestAcknowledgement request) {
+        if (open == null || open.term() != request.term() || open.number() < request.number()) {
+            open = request;
+        }
+        acknowledge(request);
+    }
+
+    /** Reports progress that the leader waits for. Called after commands may have left the queue. */
+    void check() {
+        if (open != null && commands.firstUnanswered() > acknowledged) {
+            acknowledge(open);
+        }
+    }
+
+    private void acknowledge(RequestAcknowledgement request) {
+        acknowledged = commands.firstUnanswered();
+        if (open != null && acknowledged > open.number()) {
+            open = null;
+        }
+        for (Address address : forwardedTo) {
+            flushed = CompletableFuture.allOf(flushed, RemoteFlush.start(context, address));
+        }
+        forwardedTo.clear();
+        Acknowledgement acknowledgement = new Acknowledgement(request.session(), acknowledged);
+        commands.leaderOf(request.term()).ifPresent(leader -> {
+            var unused = flushed.thenRun(() -> leader.tell(acknowledgement));
+        });
+    }
+}

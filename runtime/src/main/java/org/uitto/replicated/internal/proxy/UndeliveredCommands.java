@@ -1,0 +1,85 @@
+package org.uitto.replicated.internal.proxy;
+
+import org.apache.pekko.actor.DeadLetter;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
+
+/** Reports the failed commands of an actor system that no ask or stream waits for: as dead letters, as a count, and in the log. Thread-safe. */
+public final class UndeliveredCommands implements Extension {
+
+    private static final Id ID = new Id();
+    private static final Logger LOG = LoggerFactory.getLogger(UndeliveredCommands.class);
+    private static final long LOG_INTERVAL_SECONDS = 10;
+
+    /** Reports the failed commands of one recipient. */
+    public interface Reporter {
+        void report(Object command, ReplicationException reason);
+    }
+
+    private final ActorSystem<?> system;
+    private long count;
+    private long loggedCount;
+    private long nextLogUptimeSeconds;
+
+    private UndeliveredCommands(ActorSystem<?> system) {
+        this.system = system;
+        var unused = system.getWhenTerminated().thenRun(this::logTotal);
+    }
+
+    public static UndeliveredCommands get(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    /** Returns the reporter for {@code recipient}, which represents the replicated actor or entity type {@code name}. */
+    Reporter reporterFor(String name, ActorRef<?> recipient) {
+        return (command, reason) -> {
+            record(name, command, reason);
+            var classic = Adapter.toClassic(system);
+            classic.eventStream().publish(new DeadLetter(command, classic.deadLetters(), Adapter.toClassic(recipient)));
+        };
+    }
+
+    private synchronized void record(String name, Object command, ReplicationException reason) {
+        count++;
+        if (system.uptime() >= nextLogUptimeSeconds) {
+            nextLogUptimeSeconds = system.uptime() + LOG_INTERVAL_SECONDS;
+            loggedCount = count;
+            LOG.warn(
+                    "Command {} for {} {}, and is published as a dead letter: {}. Use ask to handle such failures."
+                            + " Undelivered commands so far: {}; one is logged every {} s at most.",
+                    ReplyTargets.unwrap(command).getClass().getName(),
+                    name,
+                    reason.isWithoutEffect() ? "has not taken effect" : "has an unknown outcome",
+                    reason.getMessage(),
+                    count,
+                    LOG_INTERVAL_SECONDS);
+        }
+    }
+
+    /** Logs the count, if commands were reported since the last line. */
+    synchronized void logTotal() {
+        if (count > loggedCount) {
+            loggedCount = count;
+            LOG.warn("Actor system {} has published {} undelivered commands as dead letters", system.name(), count);
+        }
+    }
+
+    /** Returns the number of commands that have been reported. */
+    public synchronized long count() {
+        return count;
+    }
+
+    private static final class Id extends ExtensionId<UndeliveredCommands> {
+        @Override
+        public UndeliveredCommands createExtension(ActorSystem<?> system) {
+            return new UndeliveredCommands(system);
+        }
+    }
+}

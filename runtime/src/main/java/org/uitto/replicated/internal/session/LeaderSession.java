@@ -1,0 +1,141 @@
+package org.uitto.replicated.internal.session;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+
+/**
+ * One session's progress in one term of leadership. Its commands are handled strictly by number, so a batch that arrives before an earlier
+ * one is queued. A number is skipped only when the proxy acknowledges it, as it does for a command that it has given up. Not thread-safe.
+ */
+public final class LeaderSession {
+
+    /** Further early batches are dropped, and retried by the proxy. */
+    private static final int MAX_QUEUED_BATCHES = 16;
+
+    final ActorRef<ProxyInput> proxy;
+    private final ReadOnlyResults results = new ReadOnlyResults();
+
+    /** The batches that have commands left, by the first number that is left. */
+    private final TreeMap<Long, CommandBatch> queued = new TreeMap<>();
+
+    /** The proxy needs no result below this number. */
+    private long firstUnanswered;
+
+    /** The number of the next command to handle; at least {@link #firstUnanswered}. */
+    private long nextNumber;
+
+    /** No new command is handled until the proxy has acknowledged all numbers below this one. */
+    private long awaitedAcknowledgement;
+
+    /** The attempts up to this one are dropped, because the proxy may rely on results of theirs that are not kept here. */
+    private long staleAttempt;
+
+    /** The queued number for which an acknowledgement was last requested. */
+    private long requestedFor;
+
+    long latestAttempt;
+    long lastBatchMillis;
+
+    LeaderSession(ActorRef<ProxyInput> proxy) {
+        this.proxy = proxy;
+    }
+
+    public ReadOnlyResults results() {
+        return results;
+    }
+
+    public long firstUnanswered() {
+        return firstUnanswered;
+    }
+
+    /** Returns whether a batch of this attempt must be dropped. */
+    boolean isStale(long attempt) {
+        return attempt <= staleAttempt || attempt == latestAttempt;
+    }
+
+    void add(CommandBatch batch, long timeMillis) {
+        BatchHeader header = batch.header();
+        latestAttempt = Math.max(latestAttempt, header.attempt());
+        lastBatchMillis = timeMillis;
+        acknowledge(header.firstUnanswered());
+        queue(header.firstNumber(), batch);
+    }
+
+    /** Records that the proxy has completed all commands below {@code number}. */
+    public void acknowledge(long number) {
+        firstUnanswered = Math.max(firstUnanswered, number);
+        nextNumber = Math.max(nextNumber, number);
+        results.discardBelow(number);
+    }
+
+    /** Keeps the commands of {@code batch} from {@code number} on until it is their turn. */
+    public void queue(long number, CommandBatch batch) {
+        queued.merge(
+                number,
+                batch,
+                (one, other) -> one.header().attempt() > other.header().attempt() ? one : other);
+        if (queued.size() > MAX_QUEUED_BATCHES) {
+            queued.pollLastEntry();
+        }
+    }
+
+    /**
+     * Removes and returns the first queued batch with its first remaining number; null if there is none, or if it must wait.
+     *
+     * @param isOverloaded whether new commands are refused, which they need not wait for
+     */
+    public Map.@Nullable Entry<Long, CommandBatch> pollReady(boolean isOverloaded) {
+        return queued.isEmpty() || (mustWait(queued.firstKey()) && !isOverloaded) ? null : queued.pollFirstEntry();
+    }
+
+    /** Returns whether the command must wait for an earlier one, or for an acknowledgement. */
+    public boolean mustWait(long number) {
+        return number > nextNumber || (number == nextNumber && firstUnanswered < awaitedAcknowledgement);
+    }
+
+    /** Returns whether the turn of this command has passed. */
+    public boolean hasPassed(long number) {
+        return number < nextNumber;
+    }
+
+    /** Ends the turn of a command that has been handled, now or earlier. */
+    public void onHandled(long number) {
+        nextNumber = Math.max(nextNumber, number + 1);
+    }
+
+    /** Makes the next command wait until the proxy has the result of {@code number}. */
+    public void awaitAcknowledgement(long number) {
+        awaitedAcknowledgement = number + 1;
+    }
+
+    /** Asks the proxy for the acknowledgement that would release the queued batches, if there are any. */
+    public void requestAcknowledgement(ReplyBatcher replies) {
+        Map.Entry<Long, CommandBatch> first = queued.firstEntry();
+        if (first != null
+                && first.getKey() != requestedFor
+                && first.getValue().header().acknowledges()) {
+            requestedFor = first.getKey();
+            BatchHeader header = first.getValue().header();
+            replies.tell(proxy, new RequestAcknowledgement(header.term(), header.session(), first.getKey() - 1, false));
+        }
+    }
+
+    boolean holdsMemory() {
+        return !results.isEmpty() || !queued.isEmpty();
+    }
+
+    /** Frees its memory, and continues as a new leader would. No command of the session may be pending. */
+    void reset() {
+        results.discardBelow(Long.MAX_VALUE);
+        queued.clear();
+        nextNumber = firstUnanswered;
+        awaitedAcknowledgement = 0;
+        staleAttempt = latestAttempt;
+    }
+}

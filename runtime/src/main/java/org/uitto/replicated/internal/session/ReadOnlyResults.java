@@ -1,0 +1,98 @@
+package org.uitto.replicated.internal.session;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of one session's commands without events that its proxy has not acknowledged. A later command of the session must not
+ * change the state that they depend on, unless they are logged before it: the next leader would handle their retries out of order.
+ * Not thread-safe.
+ */
+public final class ReadOnlyResults {
+
+    /** In ascending order. */
+    private final Map<Long, ReadOnlyResult> byNumber = new LinkedHashMap<>();
+
+    /** Those that are not logged, in order, by their entity. The key null stands for the whole state. */
+    private final Map<@Nullable String, ArrayDeque<ReadOnlyResult>> unlogged = new HashMap<>();
+
+    /** Adds the result of the session's latest command, which depends on {@code entityId}, or on the whole state if that is null. */
+    public void add(ReadOnlyResult result, @Nullable String entityId) {
+        result.entityId = entityId;
+        byNumber.put(result.origin.number(), result);
+        unlogged.computeIfAbsent(entityId, first -> new ArrayDeque<>(2)).add(result);
+    }
+
+    @Nullable
+    ReadOnlyResult get(long number) {
+        return byNumber.get(number);
+    }
+
+    boolean isEmpty() {
+        return byNumber.isEmpty();
+    }
+
+    /** Returns, in order, the unlogged results that a change of {@code entityId}, or of any state if it is null, would outdate. */
+    public List<ReadOnlyResult> outdatedBy(@Nullable String entityId) {
+        if (unlogged.isEmpty()) {
+            return List.of();
+        }
+        List<ReadOnlyResult> outdated = new ArrayList<>();
+        if (entityId == null || unlogged.containsKey(null)) {
+            unlogged.values().forEach(outdated::addAll);
+            outdated.sort(Comparator.comparingLong(result -> result.origin.number()));
+        } else if (unlogged.containsKey(entityId)) {
+            outdated.addAll(unlogged.get(entityId));
+        }
+        return outdated;
+    }
+
+    /** Returns whether {@code results} may be logged, with at most {@code maxEachBytes} each and {@code maxTotalBytes} together. */
+    public static boolean canLog(List<ReadOnlyResult> results, int maxEachBytes, long maxTotalBytes) {
+        long totalBytes = 0;
+        for (ReadOnlyResult result : results) {
+            int lengthBytes = result.toStored().length;
+            totalBytes += lengthBytes;
+            if (result.mustNotBeLogged || lengthBytes > maxEachBytes || totalBytes > maxTotalBytes) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Records that {@code result} has been proposed for the log. */
+    public void onLogged(ReadOnlyResult result) {
+        result.isLogged = true;
+        removeUnlogged(result);
+    }
+
+    private void removeUnlogged(ReadOnlyResult result) {
+        ArrayDeque<ReadOnlyResult> ofEntity = unlogged.get(result.entityId);
+        if (ofEntity != null && ofEntity.remove(result) && ofEntity.isEmpty()) {
+            unlogged.remove(result.entityId);
+        }
+    }
+
+    /** Keeps the present results out of the log, because an erasure does not purge the entries that follow it. */
+    void onErasure() {
+        byNumber.values().forEach(result -> result.mustNotBeLogged = true);
+    }
+
+    void discardBelow(long number) {
+        for (Iterator<ReadOnlyResult> oldest = byNumber.values().iterator(); oldest.hasNext(); oldest.remove()) {
+            ReadOnlyResult result = oldest.next();
+            if (result.origin.number() >= number) {
+                return;
+            } else if (!result.isLogged) {
+                removeUnlogged(result);
+            }
+        }
+    }
+}

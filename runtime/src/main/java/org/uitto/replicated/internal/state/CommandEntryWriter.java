@@ -1,0 +1,85 @@
+package org.uitto.replicated.internal.state;
+
+import com.esotericsoftware.kryo.io.Output;
+import java.util.List;
+import java.util.Optional;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.log.EntryKind;
+import org.uitto.log.EntryMetadata;
+import org.uitto.log.Payloads;
+import org.uitto.replicated.internal.codec.BufferTrimmer;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.SessionReplyCache;
+import org.uitto.replicated.internal.session.CommandEntry;
+import org.uitto.replicated.internal.session.CommandOrigin;
+
+/** Serializes the log entry of one command at a time, and the schemas that its events need in one term. Not thread-safe. */
+final class CommandEntryWriter {
+
+    private final ValueCodec codec;
+    private final EventAndReplySizeLimits limits;
+    private final Output entry = new Output(256, -1);
+
+    /** The schemas that are already logged in this term; see {@code PerTermEventSchemas}. */
+    private ClassShapes loggedSchemas = ClassShapes.NONE;
+
+    /** The schemas of the written entry, if some are not logged yet. */
+    private ClassShapes newSchemas = ClassShapes.NONE;
+
+    CommandEntryWriter(ValueCodec codec, EventAndReplySizeLimits limits) {
+        this.codec = codec;
+        this.limits = limits;
+    }
+
+    /** Writes an entry, which replaces one that was not {@linkplain #propose proposed}, and returns its header. */
+    CommandEntry write(CommandOrigin origin, long timeMillis, List<?> events, Optional<byte[]> reply)
+            throws CodecException {
+        CommandEntry written = writeEntry(origin, timeMillis, events, reply);
+        ClassShapes schemas = codec.takeSchemas();
+        newSchemas = events.isEmpty() || loggedSchemas.holds(schemas) ? ClassShapes.NONE : schemas;
+        return newSchemas.isEmpty() || reply.isEmpty()
+                ? written
+                : writeEntry(origin, timeMillis, events, Optional.of(codec.withSchemas(reply.get(), schemas)));
+    }
+
+    private CommandEntry writeEntry(CommandOrigin origin, long timeMillis, List<?> events, Optional<byte[]> reply)
+            throws CodecException {
+        BufferTrimmer.reset(entry);
+        boolean isReplyLarge = limits.isChunkingEnabled()
+                && reply.filter(SessionReplyCache::isLarge).isPresent();
+        CommandEntry command = CommandEntry.of(origin, timeMillis, reply, isReplyLarge);
+        command.write(entry);
+        SizeLimit limit = limits.events();
+        for (Object event : events) {
+            if (entry.position() <= limit.maxBytes()) { // Once over the limit, the entry is rejected anyway.
+                codec.append(event, entry, limit);
+            }
+        }
+        return command;
+    }
+
+    /** Returns the size of the written entry. */
+    int lengthBytes() {
+        return entry.position();
+    }
+
+    /** Adds the written entry, whose header is {@code written}, to {@code proposals}, and returns its size. */
+    int propose(CommandEntry written, Payloads.Builder proposals) {
+        if (!newSchemas.isEmpty()) {
+            loggedSchemas = loggedSchemas.and(newSchemas);
+            if (written.reply().isEmpty()) {
+                proposals.add(
+                        EntryKind.NO_OP,
+                        EntryMetadata.NONE
+                                .with(EntryMetadata.CLASS_SCHEMAS, newSchemas.toBytes())
+                                .toBytes());
+            }
+        }
+        int lengthBytes = entry.position();
+        proposals.add(EntryKind.EVENTS, entry.getBuffer(), 0, lengthBytes);
+        BufferTrimmer.reset(entry);
+        return lengthBytes;
+    }
+}

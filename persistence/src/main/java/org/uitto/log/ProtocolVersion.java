@@ -18,11 +18,11 @@ public final class ProtocolVersion {
     /** Uitto 0.3: splits, erasure, failed entities and message batches. */
     public static final int THIRD = 3;
 
-    /** The formats that were added after Uitto 0.3. */
+    /** Uitto 0.4: a write to one entity does not cause the reads of another to be logged. */
     public static final int FOURTH = 4;
 
     /** The latest version that this node supports. */
-    public static final int PRESENT = THIRD;
+    public static final int PRESENT = FOURTH;
 
     private ProtocolVersion() {}
 }

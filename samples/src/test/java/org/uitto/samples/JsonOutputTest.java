@@ -250,7 +250,7 @@ class JsonOutputTest {
         for (String when : List.of("at first", "again")) {
             JsonNode done = read("upgrade", run("upgrade", "--yes", "--json")).get(0);
             assertEquals("done", result(done), when);
-            assertEquals(3, done.get("agreed_version").asInt(), when);
+            assertEquals(4, done.get("agreed_version").asInt(), when);
         }
     }
 }

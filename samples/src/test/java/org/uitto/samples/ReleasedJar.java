@@ -18,6 +18,11 @@ public final class ReleasedJar {
         return path("uitto-released-0.2.jar", "d2afdaf8");
     }
 
+    /** Returns the absolute path of the jar of version 0.3. */
+    public static String pathOfThird() {
+        return path("uitto-released-0.3.jar", "1e197c8f");
+    }
+
     private static String path(String property, String commit) {
         Path jar = Path.of(System.getProperty(property, "")).toAbsolutePath();
         Assumptions.assumeTrue(

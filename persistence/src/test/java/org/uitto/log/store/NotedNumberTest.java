@@ -11,6 +11,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.log.ProtocolVersion;
 
 class NotedNumberTest {
     private static byte[] written(long value, int note) {
@@ -30,6 +31,16 @@ class NotedNumberTest {
             assertEquals(bytes.length, input.position());
             assertEquals(new NotedNumber(value, note), NotedNumber.read(new Input(bytes)));
         }
+    }
+
+    /** A status reply carries protocol versions in the padding of an incarnation number and of a log index. */
+    @Test
+    void presentProtocolVersionFitsBesideFourTrillion() {
+        NotedNumber number = new NotedNumber(4_000_000_000_000L, ProtocolVersion.PRESENT - ProtocolVersion.FIRST);
+        byte[] bytes = written(number.value(), number.note());
+
+        assertEquals(number, NotedNumber.read(new Input(bytes)));
+        assertEquals(number.value(), new Input(bytes).readVarLong(true));
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * Compares writes to 100 groups with writes to one, before and after {@code upgrade}. All loads run on the same three
@@ -73,7 +74,7 @@ final class BesideOneGroup {
                 "%d | %d | %d | %,d | %.2f (%.2f to %.2f)%n",
                 load.groups(),
                 load.inFlight(),
-                load.firstGroup() == 0 ? 1 : 3,
+                load.firstGroup() == 0 ? ProtocolVersion.FIRST : ProtocolVersion.PRESENT,
                 load.rates().stream().sorted().toList().get(count / 2),
                 ratios[count / 2],
                 ratios[count / 4],

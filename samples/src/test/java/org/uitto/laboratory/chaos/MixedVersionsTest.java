@@ -58,10 +58,22 @@ class MixedVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClusterOfTheSecondReleaseCanBeRolledBackUntilUpgrade(boolean hasAgreedOnSecond) throws Exception {
-        run(ReleasedJar.pathOfSecond(), mix -> {
-            if (hasAgreedOnSecond) {
+        rollBackAndUpgrade(ReleasedJar.pathOfSecond(), hasAgreedOnSecond);
+    }
+
+    /** The groups are at protocol version 3. The other tests cover the earlier versions. */
+    @Tag("long")
+    @Test
+    void aClusterOfTheThirdReleaseCanBeRolledBackUntilUpgrade() throws Exception {
+        rollBackAndUpgrade(ReleasedJar.pathOfThird(), true);
+    }
+
+    private void rollBackAndUpgrade(String jar, boolean hasRunReleasedUpgrade) throws Exception {
+        run(jar, mix -> {
+            if (hasRunReleasedUpgrade) {
                 mix.cluster.await(
-                        () -> mix.releasedClient("upgrade", "--yes").exitCode() == 0, "0.2 agrees on version 2");
+                        () -> mix.releasedClient("upgrade", "--yes").exitCode() == 0,
+                        "the release agrees on its version");
             }
             mix.updateAndRollBackTwoNodes();
             CommandResult refused = mix.client(LocalCluster.OWN_CLASS_PATH, "upgrade", "--yes");

@@ -83,6 +83,7 @@ final class StatusTable {
             case 1 -> "0.1";
             case 2 -> "0.2";
             case 3 -> "0.3";
+            case 4 -> "0.4";
             default -> "?";
         };
     }

@@ -98,7 +98,7 @@ final class PurseCluster implements AutoCloseable {
     }
 
     void upgrade() {
-        change(Purse.KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD));
+        change(Purse.KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT));
     }
 
     CompletionStage<EntityGroup> split(int slice) {

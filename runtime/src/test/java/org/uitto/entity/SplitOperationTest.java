@@ -16,11 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Raft;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 
 /** Automatic splits, and the health and memory of nodes while groups are split and moved. */
 @Timeout(300)
@@ -133,5 +136,22 @@ class SplitOperationTest {
     private static boolean isStateless(PurseCluster cluster) {
         return joined(cluster.operations("b").statuses(Duration.ofSeconds(1))).groups().stream()
                 .anyMatch(replica -> replica.group().lastLog().index() > 0 && replica.appliedIndex() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ProtocolVersion.THIRD, ProtocolVersion.FOURTH})
+    void aNewGroupGetsTheProtocolVersionOfItsParent(int version) {
+        try (PurseCluster cluster = new PurseCluster(folder, "", List.of("a"))) {
+            cluster.start("a");
+            cluster.change(Purse.KEY.group(), MembershipChange.NONE.agreeingOn(version));
+
+            joined(cluster.split(512));
+
+            assertEquals(
+                    List.of(version, version),
+                    joined(cluster.operations("a").statuses(PurseCluster.TIMEOUT)).groups().stream()
+                            .map(replica -> replica.group().configuration().version())
+                            .toList());
+        }
     }
 }

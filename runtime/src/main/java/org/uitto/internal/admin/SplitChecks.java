@@ -126,21 +126,34 @@ public final class SplitChecks {
 
     /**
      * Returns whether the new group has bootstrapped on nodes that will all get its state from the parent. A group with a
-     * snapshot is not new, but left over from an earlier history of the type.
+     * snapshot is not new, but left over from an earlier history of the type. Upgrades the group to its parent's protocol version first.
      */
     public CompletionStage<Boolean> isReadyForCut(String parent, String group) {
         return groups.leader(parent)
                 .thenCombine(
                         groups.leader(group),
-                        (from, to) -> from.isPresent()
-                                && to.isPresent()
-                                && to.get().log().snapshot().isEmpty()
-                                && isBootstrapped(to.get())
-                                && from.get()
-                                        .configuration()
-                                        .members()
-                                        .keySet()
-                                        .containsAll(to.get().configuration().voters()));
+                        (from, to) -> from.isPresent() && to.isPresent() && canInherit(from.get(), to.get())
+                                ? inheritVersion(from.get(), to.get())
+                                : completedFuture(false))
+                .thenCompose(isReady -> isReady);
+    }
+
+    private static boolean canInherit(GroupStatus parent, GroupStatus child) {
+        return child.log().snapshot().isEmpty()
+                && isBootstrapped(child)
+                && parent.configuration()
+                        .members()
+                        .keySet()
+                        .containsAll(child.configuration().voters());
+    }
+
+    /** Returns whether the child has its parent's protocol version, and requests it if not. Members of the parent support it. */
+    private CompletionStage<Boolean> inheritVersion(GroupStatus parent, GroupStatus child) {
+        int version = parent.configuration().version();
+        return child.configuration().version() >= version
+                ? completedFuture(true)
+                : groups.changeMembers(child.group().value(), MembershipChange.NONE.agreeingOn(version))
+                        .thenApply(outcome -> false);
     }
 
     /**

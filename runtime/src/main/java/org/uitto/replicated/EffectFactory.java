@@ -31,7 +31,7 @@ public class EffectFactory<Event, State> {
         return none;
     }
 
-    /** Persists nothing, because the command is not supported in this state. Unless a reply is added, an ask fails at once with {@link ReplicationException.Rejected}. */
+    /** Persists nothing, because the command is not supported in this state. Unless a reply is added, an ask fails with {@link ReplicationException.Rejected}, and a tell becomes a dead letter. */
     public Effect<Event, State> unhandled() {
         return new Effect<>(
                 List.of(), List.of(new PostCommitSideEffect.Unhandled<>("It is unhandled in the current state")));

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -142,5 +143,18 @@ class ReplyOrderTest {
         return joined(cluster.operations().status(KEY.group(), cluster.nodes.contact("a"), TIMEOUT))
                 .group()
                 .commitIndex();
+    }
+
+    @Test
+    void aRecipientOnAnUnreachableSystemDoesNotBlockTheEntity() {
+        ActorSystem<Void> stopped = cluster.nodes.startClient("stopped");
+        String path = ActorRefResolver.get(stopped)
+                .toSerializationFormat(TestProbe.create(stopped).getRef());
+        cluster.nodes.stop("stopped");
+        ActorRef<Integer> gone = ActorRefResolver.get(cluster.client()).resolveActorRef(path);
+
+        IntStream.range(0, 200).forEach(i -> entity("client", "three").tell(new Send("sr", true, i, gone)));
+
+        assertEquals(0, joined(ask("client", "three", "r", false)));
     }
 }

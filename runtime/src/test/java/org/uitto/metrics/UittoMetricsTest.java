@@ -122,7 +122,7 @@ class UittoMetricsTest {
     }
 
     @Test
-    void aClientReportsOnlyOverloads() {
+    void aClientReportsOnlyOverloadsAndUndeliveredCommands() {
         ActorSystem<Void> client = CLUSTER.startClient("client");
         Raft.get(client).ref(Counter.Command.class, "elsewhere").tell(new Counter.Increment(1, client.ignoreRef()));
 
@@ -130,7 +130,7 @@ class UittoMetricsTest {
 
         await(() -> groups().equals(Set.of("elsewhere")), "the client has a proxy for the group");
         assertEquals(
-                Set.of("uitto.group.overloads"),
+                Set.of("uitto.group.overloads", "uitto.node.undelivered.commands"),
                 registry.getMeters().stream()
                         .map(meter -> meter.getId().getName())
                         .collect(Collectors.toSet()));

@@ -27,6 +27,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.copy.TypeLayout;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
 
 /**
  * Turns {@code replyTo.tell(...)} in a command handler into a step of its effect, so that the message leaves only after the state that
@@ -190,7 +191,7 @@ public final class HeldReplies {
     }
 
     /**
-     * A single message to a target is treated as its reply. Several are all sent directly, which keeps their order
+     * A single message to a target is treated as its reply, and so is the first one to an ask. Several are all sent directly, which keeps their order
      * without a round trip to the proxy.
      */
     private static <State> List<PostCommitSideEffect<State>> stepsFor(
@@ -205,7 +206,7 @@ public final class HeldReplies {
         List<PostCommitSideEffect<State>> steps = new ArrayList<>();
         for (HeldMessage each : held) {
             steps.add(
-                    counts.getOrDefault(each.target, 0) == 1
+                    counts.getOrDefault(each.target, 0) == 1 || ReplyTargets.isAsk(each.target)
                             ? new PostCommitSideEffect.Reply<State>(each.target, new Delivery<>(each))
                             : new PostCommitSideEffect.Run<State>(new Delivery<>(each)));
         }

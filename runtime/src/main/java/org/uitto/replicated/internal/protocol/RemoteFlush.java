@@ -16,24 +16,25 @@ import scala.concurrent.duration.FiniteDuration;
 /** Waits until the messages that were sent to another actor system are in their recipients' mailboxes, on all of Artery's lanes. */
 public final class RemoteFlush {
 
-    private static final FiniteDuration TIMEOUT = FiniteDuration.create(10, TimeUnit.SECONDS);
+    private static final FiniteDuration TIMEOUT = FiniteDuration.create(1500, TimeUnit.MILLISECONDS);
 
     private RemoteFlush() {}
 
-    /** Starts a flush, from the actor of {@code context}. The result also completes normally after a timeout of 10 s. */
-    public static CompletableFuture<Void> start(ActorContext<?> context, Address address) {
-        CompletableFuture<Void> flushed = new CompletableFuture<>();
+    /** Starts a flush, from the actor of {@code context}. The result is false after a timeout of 1.5 s. */
+    public static CompletableFuture<Boolean> start(ActorContext<?> context, Address address) {
+        CompletableFuture<Boolean> flushed = new CompletableFuture<>();
         ExtendedActorSystem system = (ExtendedActorSystem) Adapter.toClassic(context.getSystem());
         if (system.provider() instanceof RemoteActorRefProvider remote
                 && remote.transport() instanceof ArteryTransport artery) {
+            var deadline = TIMEOUT.fromNow(); // Pekko reports a timeout as a success.
             Promise<Done> done = Promise.apply();
-            done.future().onComplete(result -> flushed.complete(null), context.getExecutionContext());
+            done.future().onComplete(result -> flushed.complete(deadline.hasTimeLeft()), context.getExecutionContext());
             Adapter.actorOf(
                     context,
                     FlushBeforeDeathWatchNotification.props(done, TIMEOUT, artery.association(address))
                             .withDispatcher(Adapter.toClassic(context).props().dispatcher()));
         } else {
-            flushed.complete(null);
+            flushed.complete(true);
         }
         return flushed;
     }

@@ -75,6 +75,9 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     /** Repeats the requests for acknowledgements and flushes. The leader of {@code term} sends it to itself. */
     record CheckDeliveries(long term) implements ReplicaInput {}
 
+    /** Frees the results that idle sessions hold. The leader of {@code term} sends it to itself. */
+    record FreeIdleSessions(long term) implements ReplicaInput {}
+
     /**
      * Asks the leader for a read index that covers every write acknowledged so far. The reply is
      * {@link ProxyInput.ReadIndexReply}, or {@link ProxyInput.LeaderInfo} if this node is not the leader.

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.proxy;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -21,8 +22,11 @@ final class Acknowledger {
     /** The other actor systems to which replies were forwarded since the last acknowledgement. */
     private final Set<Address> forwardedTo = new HashSet<>();
 
+    /** Those whose last flush has timed out. No acknowledgement waits for them. */
+    private final Set<Address> unreachable = ConcurrentHashMap.newKeySet();
+
     private CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
-    private @Nullable RequestAcknowledgement open;
+    private @Nullable RequestAcknowledgement latest;
     private long acknowledged;
 
     Acknowledger(ActorContext<?> context, CommandQueue commands) {
@@ -38,26 +42,33 @@ final class Acknowledger {
     }
 
     void onRequest(RequestAcknowledgement request) {
-        if (open == null || open.term() != request.term() || open.number() < request.number()) {
-            open = request;
+        if (latest == null || latest.term() != request.term() || latest.number() < request.number()) {
+            latest = request;
         }
         acknowledge(request);
     }
 
     /** Reports progress that the leader waits for. Called after commands may have left the queue. */
     void check() {
-        if (open != null && commands.firstUnanswered() > acknowledged) {
-            acknowledge(open);
+        if (latest != null && acknowledged <= latest.number() && commands.firstUnanswered() > acknowledged) {
+            acknowledge(latest);
+        }
+    }
+
+    /** Reports the final progress, so that the leader does not wait for a proxy that has shut down. */
+    void close() {
+        if (latest != null) {
+            acknowledge(latest);
         }
     }
 
     private void acknowledge(RequestAcknowledgement request) {
         acknowledged = commands.firstUnanswered();
-        if (open != null && acknowledged > open.number()) {
-            open = null;
-        }
+
         for (Address address : forwardedTo) {
-            flushed = CompletableFuture.allOf(flushed, RemoteFlush.start(context, address));
+            CompletableFuture<Boolean> flush = RemoteFlush.start(context, address)
+                    .thenApply(hasArrived -> hasArrived ? unreachable.remove(address) : unreachable.add(address));
+            flushed = unreachable.contains(address) ? flushed : CompletableFuture.allOf(flushed, flush);
         }
         forwardedTo.clear();
         Acknowledgement acknowledgement = new Acknowledgement(request.session(), acknowledged);

@@ -6,11 +6,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.pieces.Route;
@@ -38,6 +38,8 @@ final class CommandQueue {
     /** The batch size while side effects wait for this proxy. A long queue of them on the leader would outlast retries and transfers. */
     private static final int ACKNOWLEDGED_BATCH_SIZE = 64;
 
+    private record EarlyResult(PendingCommand command, CommandResult result) {}
+
     private final String group;
     private final ProxySettings settings;
     private final CommandPacker packer;
@@ -53,6 +55,10 @@ final class CommandQueue {
     private final ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
     private final List<SentBatch> sent = new ArrayList<>();
     private final List<PendingCommand> failedAttempts = new ArrayList<>();
+
+    /** The results that wait for those of earlier commands, by number. */
+    private final TreeMap<Long, EarlyResult> early = new TreeMap<>();
+
     private Optional<Long> session = Optional.empty();
     private Route route = Route.DIRECT;
 
@@ -123,6 +129,7 @@ final class CommandQueue {
     List<PendingCommand> pending() {
         List<PendingCommand> all = new ArrayList<>(waiting);
         sent.forEach(batch -> batch.addPendingTo(all));
+        early.values().forEach(each -> all.add(each.command()));
         return all;
     }
 
@@ -134,7 +141,12 @@ final class CommandQueue {
     boolean canSend() {
         return !waiting.isEmpty()
                 && !throttle.isWaiting()
-                && sent.size() < (route.equals(routeOfSent) ? settings.maxBatchesInFlight() : 1);
+                && (sent.size() < (route.equals(routeOfSent) ? settings.maxBatchesInFlight() : 1) || isRetryAwaited());
+    }
+
+    /** Returns whether the next command is a retry that all batches in flight are queued behind on the leader. */
+    private boolean isRetryAwaited() {
+        return waiting.element().hasNumber() && waiting.element().number() == firstUnanswered();
     }
 
     /** Returns whether enough commands can be sent that waiting for more would gain nothing. */
@@ -211,7 +223,7 @@ final class CommandQueue {
 
     /** Returns the lowest sequence number without a reply. All lower ones are complete. */
     long firstUnanswered() {
-        long first = firstNumberWaiting();
+        long first = early.isEmpty() ? firstNumberWaiting() : Math.min(early.firstKey(), firstNumberWaiting());
         for (SentBatch batch : sent) {
             first = batch.isComplete() ? first : Math.min(first, batch.firstUnanswered());
         }
@@ -239,15 +251,14 @@ final class CommandQueue {
      * Returns false if the command already has a result or was retried since.
      */
     boolean accept(CommandResult result, BiConsumer<PendingCommand, CommandResult> onResult) {
-        PendingCommand command = find(result.number(), result.attempt());
+        PendingCommand command = takeFor(result).orElse(null);
         if (command == null) {
             return false;
         }
         boolean isFinal = !(result instanceof Failed failed) || failed.failure() == ProxyInput.Failure.REJECTED;
-        if (isFinal && (!failedAttempts.isEmpty() || result.number() != firstUnanswered())) {
-            command.earlyResult(result);
+        if (isFinal && (!failedAttempts.isEmpty() || result.number() > firstUnanswered())) {
+            early.put(result.number(), new EarlyResult(command, result));
         } else {
-            remove(command, result);
             onResult.accept(command, result);
         }
         return true;
@@ -262,39 +273,38 @@ final class CommandQueue {
     void releaseEarlyResults(BiConsumer<PendingCommand, CommandResult> onResult) {
         requeue(failedAttempts);
         failedAttempts.clear();
-        while (true) {
-            PendingCommand first = find(firstUnanswered(), CommandResult.ANY_ATTEMPT);
-            CommandResult result = first == null ? null : first.earlyResult();
-            if (first == null || result == null) {
-                break;
-            }
-            remove(first, result);
-            onResult.accept(first, result);
+        while (!early.isEmpty() && early.firstKey() == firstUnanswered()) {
+            EarlyResult first = early.pollFirstEntry().getValue();
+            onResult.accept(first.command(), first.result());
         }
         removeCompleted();
     }
 
-    /** Returns the pending command of this attempt. A committed result also counts for a command that is waiting to be retried. */
-    private @Nullable PendingCommand find(long number, long attempt) {
-        boolean isAny = attempt == CommandResult.ANY_ATTEMPT;
+    /** Removes and returns the command of {@code result}. A committed result also counts for the next command to be retried. */
+    private Optional<PendingCommand> takeFor(CommandResult result) {
         for (SentBatch batch : sent) {
-            PendingCommand command =
-                    isAny || attempt == batch.attempt() ? batch.peek(number).orElse(null) : null;
-            if (command != null) {
+            Optional<PendingCommand> command = batch.take(result);
+            if (command.isPresent()) {
                 return command;
             }
         }
-        PendingCommand first = waiting.peek();
-        return isAny && first != null && first.isInDoubt() && first.number() == number ? first : null;
+        PendingCommand next = waiting.peek();
+        return result.attempt() == CommandResult.ANY_ATTEMPT
+                        && next != null
+                        && next.isInDoubt()
+                        && next.number() == result.number()
+                ? Optional.of(waiting.remove())
+                : Optional.empty();
     }
 
-    private void remove(PendingCommand command, CommandResult result) {
-        for (SentBatch batch : sent) {
-            if (batch.take(result).isPresent()) {
-                return;
-            }
-        }
-        waiting.remove(command);
+    /** Discards early results, and returns their commands for a retry. */
+    private List<PendingCommand> discardEarlyIf(Predicate<EarlyResult> isOutdated) {
+        List<PendingCommand> discarded = early.values().stream()
+                .filter(isOutdated)
+                .map(EarlyResult::command)
+                .toList();
+        early.values().removeIf(isOutdated);
+        return discarded;
     }
 
     /** Records that the group has completed a command. */
@@ -316,8 +326,8 @@ final class CommandQueue {
                                 || nowNanos - stalledSinceNanos(command) < ShutdownDrain.MAX_WAIT_FOR_ASKS.toNanos()));
     }
 
-    /** Removes and returns all commands. */
-    List<PendingCommand> takeAll() {
+    /** Removes and returns all commands that have no result. */
+    List<PendingCommand> takeUnanswered() {
         List<PendingCommand> all = recallIf(batch -> true);
         all.addAll(waiting);
         waiting.clear();
@@ -339,7 +349,7 @@ final class CommandQueue {
         }
         List<PendingCommand> all = new ArrayList<>(waiting);
         for (PendingCommand command : commands) {
-            command.earlyResult(null); // It may not reflect what the retry of an earlier command does.
+
             if (command.isInDoubt() && !isOfThisSession(command) && !command.hasLeftSession()) {
                 failSessionLost(command);
             } else {
@@ -375,6 +385,9 @@ final class CommandQueue {
             sessionRequest.reset();
         }
         requeue(recallIf(batch -> batch.term() < term));
+        // An uncommitted result would not reflect what the new leader does with an earlier command.
+        requeue(discardEarlyIf(
+                each -> each.command().term() < term && each.result().attempt() != CommandResult.ANY_ATTEMPT));
     }
 
     private List<PendingCommand> recallIf(Predicate<SentBatch> isLost) {
@@ -391,6 +404,7 @@ final class CommandQueue {
      */
     void leaveHistory(long sharedIndex) {
         List<PendingCommand> retries = recallIf(batch -> true);
+        retries.addAll(discardEarlyIf(each -> true));
         latestTerm = 0;
         maxCommandSize = packer.limit();
         if (session.filter(id -> id > sharedIndex).isPresent()) {
@@ -435,8 +449,9 @@ final class CommandQueue {
                 command.replyHandler().isAwaited() ? command.acceptedAtNanos() : stalledSinceNanos(command),
                 limitNanos,
                 nowNanos);
-        while (!waiting.isEmpty() && isTimedOut.test(waiting.element())) {
-            timedOut.add(waiting.remove());
+        if (!waiting.isEmpty() && nowNanos - waiting.element().acceptedAtNanos() >= limitNanos) {
+            waiting.stream().filter(isTimedOut).forEach(timedOut::add);
+            waiting.removeIf(isTimedOut);
         }
         for (SentBatch batch : sent) {
             if (nowNanos - batch.oldestAcceptedAtNanos() >= limitNanos) {
@@ -447,13 +462,12 @@ final class CommandQueue {
         return timedOut;
     }
 
-    /** Requeues all batches if the retry timeout of one has expired, because later results depend on it. Returns whether it has. */
+    /** Requeues the batches whose retry timeout has expired. Returns whether there were any. */
     boolean resendOverdue(long nowNanos) {
-        boolean isOverdue = sent.stream()
-                .anyMatch(batch -> timeouts.isTimedOut(
-                        batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
-        requeue(recallIf(batch -> isOverdue));
-        return isOverdue;
+        List<PendingCommand> overdue = recallIf(batch -> timeouts.isTimedOut(
+                batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
+        requeue(overdue);
+        return !overdue.isEmpty();
     }
 
     /** Returns whether the leader is suspected to be down, because a batch or the session request has no reply. */

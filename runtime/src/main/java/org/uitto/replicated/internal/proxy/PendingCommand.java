@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.proxy;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReadToken;
-import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 
 /** A proxy's record of a command that has no reply yet. Not thread-safe. */
 public final class PendingCommand {
@@ -23,7 +22,6 @@ public final class PendingCommand {
     private int sendCount;
     private int unresolvedAttempts;
     private @Nullable ReadToken token;
-    private @Nullable CommandResult earlyResult;
 
     /**
      * Creates a command that was not sent yet.
@@ -44,16 +42,6 @@ public final class PendingCommand {
 
     void token(ReadToken newToken) {
         token = newToken;
-    }
-
-    /** Returns the result that waits for those of earlier commands; null if it has none. */
-    @Nullable
-    CommandResult earlyResult() {
-        return earlyResult;
-    }
-
-    void earlyResult(@Nullable CommandResult result) {
-        earlyResult = result;
     }
 
     boolean hasNumber() {
@@ -90,7 +78,6 @@ public final class PendingCommand {
     void sent(long newSession, long newTerm) {
         session = newSession;
         term = newTerm;
-        earlyResult = null;
         sendCount++;
         unresolvedAttempts++;
         replyHandler.sent(newTerm, newSession, number);

@@ -46,6 +46,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.ProxyInput.Tick;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
+import org.uitto.replicated.internal.protocol.StoredReply;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -203,6 +204,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private void checkDrain() {
         if (drain != null && !commands.delaysShutdown(drainStartNanos, now())) {
+            acknowledger.close();
             drain.done().complete(null);
             drain = null;
         }
@@ -211,9 +213,10 @@ public final class Proxy extends AbstractBehavior<Object> {
     private Behavior<Object> failAll() {
         ReplicationException notHandled = ShutdownDrain.failure(setup.group(), false);
         ReplicationException unknown = ShutdownDrain.failure(setup.group(), true);
-        moved.takeRefused().forEach(command -> command.replyHandler().failed(notHandled));
-        commands.takeAll()
+        commands.takeUnanswered()
                 .forEach(command -> command.replyHandler().failed(command.isInDoubt() ? unknown : notHandled));
+        commands.releaseEarlyResults(resultHandler);
+        moved.takeRefused().forEach(command -> command.replyHandler().failed(notHandled));
         flushStreams();
         return this;
     }
@@ -397,7 +400,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         codec.beginBatch();
         try {
             for (CommandResult result : results.results()) {
-                isAwaited |= commands.accept(result, resultHandler);
+                isAwaited |= commands.accept(StoredReply.decode(result), resultHandler);
             }
         } finally {
             codec.endBatch();
@@ -461,11 +464,12 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void reply(PendingCommand command, Replied replied) {
         if (SessionReplyCache.isEvicted(replied.value())) {
             command.replyHandler()
-                    .failed(new ReplicationException.UnknownOutcome(
-                            "The reply to the command was lost and is not stored: "
-                                    + setup.group()
-                                    + " keeps only the most recent large replies, and discards replies when an entity is erased."
-                                    + " A leader of Uitto 0.3 or earlier stores none for a command without events"));
+                    .failed(
+                            new ReplicationException.UnknownOutcome(
+                                    "The reply to the command was lost and is not stored: "
+                                            + setup.group()
+                                            + " keeps only the most recent large replies, and discards replies when an entity is erased."
+                                            + " The reply to a command without events is kept for a minute, and not at all by Uitto 0.3"));
             return;
         }
         try {

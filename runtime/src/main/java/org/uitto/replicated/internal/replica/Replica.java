@@ -297,6 +297,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(
                         ReplicaInput.CheckDeliveries.class,
                         onLeader((leading, check) -> leading.deliveries().onCheck(check)))
+                .onMessage(ReplicaInput.FreeIdleSessions.class, onLeader(LeaderTermState::freeIdleSessions))
                 .onMessage(OpenSession.class, handling(commands::openSession))
                 .onMessage(GetReadIndex.class, handling(commands::requestReadIndex))
                 .onMessage(GetLeader.class, handling(commands::onLeaderQuery))

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.session;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -7,7 +8,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
+import org.uitto.replicated.internal.protocol.StoredReply;
 
 /**
  * Detects retried commands during one term of leadership, so that each is handled once (thesis §6.3). The entries of earlier leaders must
@@ -25,7 +26,7 @@ import org.uitto.replicated.internal.protocol.SessionReplyCache;
 public final class Deduplicator {
 
     /** The time without a batch after which the results that a session holds in memory are dropped. */
-    private static final long IDLE_MILLIS = 30_000;
+    public static final Duration IDLE_TIME = Duration.ofMinutes(1);
 
     private final ToLongFunction<ActorRef<?>> owners;
     private final Sessions sessions;
@@ -36,8 +37,6 @@ public final class Deduplicator {
 
     /** Caches the result of {@link #unanswered} for the current batch. */
     private @Nullable Set<CommandKey> inFlight;
-
-    private long lastCleanupMillis;
 
     /**
      * @param sessions the committed sessions
@@ -59,7 +58,7 @@ public final class Deduplicator {
     }
 
     /**
-     * Queues {@code batch} in its session, and returns that; null if the batch is refused or stale.
+     * Queues {@code batch} in its session, and returns that; null if the batch is refused or repeated.
      *
      * <p>A session's id is a log index, which another history of the group may have given to another proxy. That proxy
      * gets {@code SessionUnknown}, and opens a new session.
@@ -70,7 +69,7 @@ public final class Deduplicator {
         LeaderSession sender = senders.get(session);
         if ((sender == null || !sender.proxy.equals(batch.proxy())) && !isOwner(batch.proxy(), session, sender)) {
             return refuse(batch);
-        } else if (sender != null && sender.isStale(header.attempt())) {
+        } else if (sender != null && header.attempt() == sender.latestAttempt) {
             return null;
         } else if (!sessions.contains(session, timeMillis) || reusesNumber(batch, sender)) {
             return refuse(batch);
@@ -79,10 +78,8 @@ public final class Deduplicator {
             sender = new LeaderSession(batch.proxy());
             senders.put(session, sender);
         }
-        sender.add(batch, timeMillis);
-        if (Math.abs(timeMillis - lastCleanupMillis) >= IDLE_MILLIS) {
-            cleanUp(timeMillis);
-        }
+        sender.add(batch);
+
         return sender;
     }
 
@@ -149,8 +146,7 @@ public final class Deduplicator {
         } else if (reply.isEmpty() && !sender.hasPassed(number) && isRetryOfGapSafe.getAsBoolean()) {
             return false; // The later commands in the log are for other entities.
         } else {
-            // Without a reply, a leader of an earlier release has let a later command overtake it. Its outcome is
-            // unknown.
+            // Without a reply, its result was dropped, or an earlier release has let a later command overtake it.
             replies.add(origin.proxy(), StoredReply.toResult(number, reply.orElseGet(SessionReplyCache::evicted)));
         }
         return true;
@@ -161,15 +157,13 @@ public final class Deduplicator {
         senders.values().forEach(sender -> sender.results().onErasure());
     }
 
-    /** Frees the memory of idle sessions, and forgets those that the log has closed. */
-    private void cleanUp(long timeMillis) {
-        lastCleanupMillis = timeMillis;
+    /** Frees the memory of the sessions that were idle since the last call. Returns whether others remain, for a later call. */
+    public boolean freeIdle() {
         senders.keySet().removeIf(session -> !sessions.contains(session, sessions.timeMillis()));
-        Set<Long> busy = unanswered.get().stream().map(CommandKey::session).collect(Collectors.toSet());
-        senders.forEach((session, sender) -> {
-            if (sender.holdsMemory() && timeMillis - sender.lastBatchMillis >= IDLE_MILLIS && !busy.contains(session)) {
-                sender.reset();
-            }
-        });
+        boolean hasActive = false;
+        for (LeaderSession sender : senders.values()) {
+            hasActive |= !sender.freeIfIdle();
+        }
+        return hasActive;
     }
 }

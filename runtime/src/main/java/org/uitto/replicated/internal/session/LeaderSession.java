@@ -33,14 +33,11 @@ public final class LeaderSession {
     /** No new command is handled until the proxy has acknowledged all numbers below this one. */
     private long awaitedAcknowledgement;
 
-    /** The attempts up to this one are dropped, because the proxy may rely on results of theirs that are not kept here. */
-    private long staleAttempt;
-
     /** The queued number for which an acknowledgement was last requested. */
     private long requestedFor;
 
     long latestAttempt;
-    long lastBatchMillis;
+    private boolean isIdle;
 
     LeaderSession(ActorRef<ProxyInput> proxy) {
         this.proxy = proxy;
@@ -54,15 +51,10 @@ public final class LeaderSession {
         return firstUnanswered;
     }
 
-    /** Returns whether a batch of this attempt must be dropped. */
-    boolean isStale(long attempt) {
-        return attempt <= staleAttempt || attempt == latestAttempt;
-    }
-
-    void add(CommandBatch batch, long timeMillis) {
+    void add(CommandBatch batch) {
         BatchHeader header = batch.header();
         latestAttempt = Math.max(latestAttempt, header.attempt());
-        lastBatchMillis = timeMillis;
+        isIdle = false;
         acknowledge(header.firstUnanswered());
         queue(header.firstNumber(), batch);
     }
@@ -126,16 +118,17 @@ public final class LeaderSession {
         }
     }
 
-    boolean holdsMemory() {
-        return !results.isEmpty() || !queued.isEmpty();
-    }
-
-    /** Frees its memory, and continues as a new leader would. No command of the session may be pending. */
-    void reset() {
-        results.discardBelow(Long.MAX_VALUE);
+    /** Drops its results and batches if no batch has arrived since the last call, and returns whether it has done so. */
+    boolean freeIfIdle() {
+        if (!isIdle) {
+            isIdle = true;
+            return false;
+        }
+        if (!results.isEmpty()) {
+            awaitAcknowledgement(nextNumber - 1); // They can no longer be logged before the next command.
+            results.discardBelow(Long.MAX_VALUE);
+        }
         queued.clear();
-        nextNumber = firstUnanswered;
-        awaitedAcknowledgement = 0;
-        staleAttempt = latestAttempt;
+        return true;
     }
 }

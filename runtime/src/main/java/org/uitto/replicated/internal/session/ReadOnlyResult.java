@@ -10,6 +10,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
+import org.uitto.replicated.internal.protocol.StoredReply;
 
 /** The result of a command without events: a reply, a rejection or neither. The leader keeps it until the proxy has it. Not thread-safe. */
 public final class ReadOnlyResult {

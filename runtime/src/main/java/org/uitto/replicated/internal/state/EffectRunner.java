@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -63,14 +64,14 @@ final class EffectRunner<Event, State> {
 
     private final ReplyBatcher replies;
     private final DeliveryTracker deliveries;
-    private final Logger log;
+    private final Supplier<Logger> log;
     private final Map<Integer, EffectQueue> queues = new HashMap<>();
     private final Set<EffectQueue> blocked = new LinkedHashSet<>();
     private int blockedCount;
     private long stepCount;
     private boolean stopRequested;
 
-    EffectRunner(ReplyBatcher replies, DeliveryTracker deliveries, Logger log) {
+    EffectRunner(ReplyBatcher replies, DeliveryTracker deliveries, Supplier<Logger> log) {
         this.replies = replies;
         this.deliveries = deliveries;
         this.log = log;
@@ -259,9 +260,10 @@ final class EffectRunner<Event, State> {
                 stopRequested = true;
             }
         } catch (Throwable e) {
-            log.error(
-                    "A side effect failed after its command was committed; the remaining side effects still run",
-                    ApplicationExceptionPolicy.contain(e));
+            log.get()
+                    .error(
+                            "A side effect failed after its command was committed; the remaining side effects still run",
+                            ApplicationExceptionPolicy.contain(e));
         }
     }
 

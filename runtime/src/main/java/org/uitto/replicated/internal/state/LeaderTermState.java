@@ -137,6 +137,7 @@ public final class LeaderTermState<Command, Event, State> {
     private Payloads.Builder proposals = new Payloads.Builder();
 
     private boolean needsConfirmation;
+    private boolean isCleanupScheduled;
 
     /** @param uncommitted the result of the uncommitted part of the log when this leadership began */
     public LeaderTermState(
@@ -158,7 +159,7 @@ public final class LeaderTermState<Command, Event, State> {
         this.erasingHost = behavior instanceof ErasingHost erasing ? erasing : null;
         this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
         this.deliveries = new DeliveryTracker(term, replies, setup.context());
-        this.effects = new EffectRunner<>(replies, deliveries, setup.context().getLog());
+        this.effects = new EffectRunner<>(replies, deliveries, setup.context()::getLog);
         this.roundTrips = new EventAndStateRoundTripCheck(setup.codec().system(), false, () -> timeMillis);
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
     }
@@ -230,10 +231,29 @@ public final class LeaderTermState<Command, Event, State> {
         return taken;
     }
 
-    /** Queues {@code batch} in its session, and returns that; null if the batch is refused or stale. */
+    /** Queues {@code batch} in its session, and returns that; null if the batch is refused or repeated. */
     public @Nullable LeaderSession admit(CommandBatch batch) {
         advanceTime();
+        if (!isCleanupScheduled) {
+            scheduleCleanup();
+        }
         return deduplicator.admit(batch, timeMillis);
+    }
+
+    private void scheduleCleanup() {
+        isCleanupScheduled = true;
+        ActorContext<ReplicaInput> context = setup.context();
+        context.scheduleOnce(Deduplicator.IDLE_TIME, context.getSelf(), new ReplicaInput.FreeIdleSessions(term));
+    }
+
+    /** Frees the results that idle sessions hold in memory. */
+    public void freeIdleSessions(ReplicaInput.FreeIdleSessions timer) {
+        if (timer.term() == term) {
+            isCleanupScheduled = false;
+            if (deduplicator.freeIdle()) {
+                scheduleCleanup();
+            }
+        }
     }
 
     /** Handles a proxy's acknowledgement, and returns its session; null if that is not open. */
@@ -627,6 +647,14 @@ public final class LeaderTermState<Command, Event, State> {
 
     /** Fails all waiting commands, because this leadership has ended. The next leader can determine their outcome. */
     public void abandon() {
+        if (effects.blockedCount() > 0) {
+            setup.context()
+                    .getLog()
+                    .warn(
+                            "The leadership of term {} has ended while {} committed commands waited for the delivery of earlier messages. Their remaining side effects do not run; see \"At-least-once delivery\" in docs/guide/behaviors.md.",
+                            term,
+                            effects.blockedCount());
+        }
         forEachUnanswered(handled -> fail(
                 handled.origin,
                 handled.isLogged() ? Failure.LEADERSHIP_LOST : Failure.NOT_LEADER,

@@ -554,4 +554,18 @@ class ProxyTest {
         harness.advance(Duration.ofSeconds(7));
         assertEquals(1, undelivered.count());
     }
+
+    @Test
+    void doesNotResendAnAnsweredCommandToTheSameLeader() throws Exception {
+        harness.announceLeader(1, "x");
+        harness.tell("one");
+        harness.batchAt("x");
+        CompletableFuture<String> reply = harness.say("two");
+        harness.answer(harness.read(harness.batchAt("x"), "refused"));
+
+        harness.advance(Duration.ofSeconds(21));
+
+        assertEquals(List.of("one"), words(harness.batchAt("x")));
+        assertReply("refused", reply);
+    }
 }

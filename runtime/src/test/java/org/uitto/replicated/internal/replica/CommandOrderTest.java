@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Acknowledgement;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
 import org.uitto.role.internal.RaftInput;
@@ -199,5 +200,19 @@ class CommandOrderTest {
 
         harness.raft.expectMessageClass(RaftInput.ProposalsHeld.class, TIMEOUT);
         assertEquals(1, calls.get());
+    }
+
+    @Test
+    void aResultThatWasFreedIsNotComputedAgain() {
+        harness.sendLocal(withdraw);
+        confirm();
+        harness.results();
+        harness.replica.tell(new ReplicaInput.FreeIdleSessions(1));
+        harness.replica.tell(new ReplicaInput.FreeIdleSessions(1));
+
+        harness.sendNumbered(1, true, withdraw, withdraw);
+
+        assertTrue(SessionReplyCache.isEvicted(((Replied) harness.results().get(0)).value()));
+        assertEquals(1, calls.get(), "the next command waits for the acknowledgement");
     }
 }

@@ -157,7 +157,7 @@ public class CommandPathBenchmark {
         return handleBatch();
     }
 
-    /** Returns a context for the calling thread. */
+    /** Returns a context without an actor. */
     private static ActorContext<ReplicaInput> stubContext() {
         CompletableFuture<ActorContext<ReplicaInput>> context = new CompletableFuture<>();
         BehaviorTestKit.create(Behaviors.<ReplicaInput>setup(given -> {

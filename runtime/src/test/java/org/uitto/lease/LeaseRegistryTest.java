@@ -92,6 +92,15 @@ class LeaseRegistryTest {
         return ask(replyTo -> new Release("lease", owner, replyTo));
     }
 
+    /** Waits until the replica has passed on the real lineage, which would otherwise replace that of the test. */
+    private void awaitOwnLineage() throws Exception {
+        ask(replyTo -> new Acquire("other", X, TIMEOUT, replyTo));
+        LeaseReply.Fenced fenced;
+        do {
+            fenced = (LeaseReply.Fenced) ask(replyTo -> new LeaseCommand.Fence("other", X, replyTo));
+        } while (fenced.token().history() == 0);
+    }
+
     private void advance(Duration time) {
         clockNanos.addAndGet(time.toNanos());
     }
@@ -100,6 +109,7 @@ class LeaseRegistryTest {
     @ValueSource(booleans = {false, true})
     void aRestoredRegistryGrantsNothingForOneTimeout(boolean byTimeOfDay) throws Exception {
         assertEquals(new NotHeld(), renew(X));
+        awaitOwnLineage();
         behaviors.forEach(behavior -> behavior.onLineage(Lineages.RESTORED));
 
         assertEquals(Taken.class, acquire(Y).getClass());

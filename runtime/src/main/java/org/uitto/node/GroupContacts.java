@@ -25,12 +25,19 @@ public final class GroupContacts {
     }
 
     private final Members members;
+    private final Configuration bootstrap;
     private final Map<NodeId, ReportedAddress> reported = new ConcurrentHashMap<>();
     private volatile Configuration configuration = Configuration.UNKNOWN;
 
     /** Creates the address book of a group. {@code members} includes its initial members, and possibly other nodes. */
     public GroupContacts(Members members) {
+        this(members, Configuration.UNKNOWN);
+    }
+
+    /** Creates an address book that also knows the initial members in {@code bootstrap}, which after a split need not be in {@code members}. */
+    public GroupContacts(Members members, Configuration bootstrap) {
         this.members = members;
+        this.bootstrap = bootstrap;
     }
 
     /** Records the address that {@code node} has reported. An invalid address is ignored. */
@@ -64,7 +71,8 @@ public final class GroupContacts {
         return Optional.ofNullable(reported.get(node))
                 .map(ReportedAddress::address)
                 .or(() -> members.contactOf(node).map(ReplicaAddress::at))
-                .or(() -> configuration.contactOf(node).flatMap(ReplicaAddress::parse));
+                .or(() -> configuration.contactOf(node).flatMap(ReplicaAddress::parse))
+                .or(() -> bootstrap.contactOf(node).flatMap(ReplicaAddress::parse));
     }
 
     /**

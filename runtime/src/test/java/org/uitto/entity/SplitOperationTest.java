@@ -154,4 +154,24 @@ class SplitOperationTest {
                             .toList());
         }
     }
+
+    /** No node has the address of the joined node in its settings. */
+    @Test
+    @Tag("thorough")
+    void aGroupWithAJoinedVoterIsSplit() {
+        try (PurseCluster cluster = new PurseCluster(folder, "", List.of("a"), "d", "e")) {
+            List.of("a", "d", "e").forEach(cluster::start);
+            cluster.putAll(1);
+            cluster.upgrade();
+            for (String node : List.of("d", "e")) {
+                cluster.change(
+                        FIRST, MembershipChange.NONE.adding(new NodeId(node), Member.at(cluster.nodes.contact(node))));
+            }
+
+            joined(cluster.split(512));
+
+            assertEquals(2, cluster.layout().ranges().size());
+            cluster.putAll(2);
+        }
+    }
 }

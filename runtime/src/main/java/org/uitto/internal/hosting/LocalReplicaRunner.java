@@ -372,7 +372,7 @@ public final class LocalReplicaRunner {
     private Behavior<ReplicaInput> replica(
             GroupId group, NodeId self, int start, Configuration bootstrap, ReplicatedBehavior<?, ?, ?> behavior) {
         ReplicaAddress own = new ReplicaAddress(settings.self().orElseThrow(), start);
-        GroupContacts contacts = new GroupContacts(settings.members());
+        GroupContacts contacts = new GroupContacts(settings.members(), bootstrap);
         contacts.heardFrom(self, own.toString());
         awaitingStartPermit.add(group);
         localContacts.put(group, contacts);

@@ -1,6 +1,8 @@
 package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -27,6 +30,7 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.role.GroupStatus.Role;
 
 /** Tests a replica whose state diverges from the others', with Artery and real disks. */
@@ -220,6 +224,14 @@ class StateComparisonTest {
         });
 
         assertEquals(3, NODES.stream().map(this::digestOf).distinct().count());
+        assertRejected(this::increment);
+        NODES.forEach(node -> assertRejected(() -> readAt(node)));
+    }
+
+    private static void assertRejected(Check request) {
+        assertInstanceOf(
+                ReplicationException.Rejected.class,
+                assertThrows(ExecutionException.class, request::run).getCause());
     }
 
     private String digestOf(String node) {

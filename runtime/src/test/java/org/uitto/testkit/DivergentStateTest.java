@@ -1,15 +1,19 @@
 package org.uitto.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
@@ -131,5 +135,93 @@ class DivergentStateTest extends ScriptedGroup {
         world.runFor(Duration.ofMinutes(1));
 
         assertEquals(lastIndex, status(leader()).appliedIndex());
+    }
+
+    private boolean isRejected(RegisterModel.Input input) {
+        CompletableFuture<String> reply = executeAsync(input).toCompletableFuture();
+        await("a reply", reply::isDone);
+        return reply.handle((value, failure) -> String.valueOf(failure).contains("no state has a majority"))
+                .join();
+    }
+
+    /** Stops a follower, which it returns, and makes the leader diverge from the other. */
+    private NodeId dispute() {
+        startGroup();
+        put(5);
+        NodeId away = follower();
+        world.node(away).kill();
+        diverge(leader());
+        world.runFor(Duration.ofSeconds(2));
+        return away;
+    }
+
+    @Test
+    void aDisputedLeaderRejectsCommandsUntilAMajorityAgrees() {
+        NodeId away = dispute();
+        NodeId divergent = leader();
+
+        var early = executeAsync(new RegisterModel.Get("spoiled")).toCompletableFuture();
+        world.runFor(LONG);
+        assertTrue(early.isCompletedExceptionally(), "no reply while the third checksum is awaited");
+        assertTrue(isRejected(new RegisterModel.Get("spoiled")));
+        assertTrue(isRejected(new RegisterModel.Put("key1", "rejected")));
+        start(away);
+
+        assertEquals("on " + divergent, done(new RegisterModel.Get("spoiled")));
+        assertHas(5);
+    }
+
+    @Test
+    void frequentComparisonsDoNotHideADispute() {
+        dispute();
+
+        assertTrue(IntStream.range(0, 10).anyMatch(second -> {
+            world.runFor(Duration.ofSeconds(1));
+            return isRejected(new RegisterModel.Put("second", "number " + second));
+        }));
+    }
+
+    @Test
+    void aDisputeEndsWhenOneMemberIsLeft() {
+        NodeId away = dispute();
+        world.runFor(LONG);
+        assertTrue(isRejected(new RegisterModel.Get("key1")));
+
+        cluster.changeMembers(
+                leader(),
+                MembershipChange.NONE.removing(away).removing(follower()),
+                system.system().ignoreRef());
+        world.runFor(LONG);
+
+        assertFalse(isRejected(new RegisterModel.Get("key1")));
+        assertHas(5);
+    }
+
+    @Test
+    void aDisputeOfAllReplicasIsComparedAgainUntilTwoAreRebuilt() {
+        startGroup();
+        put(5);
+        NodeId kept = leader();
+        List<NodeId> others = ALL.stream().filter(node -> !node.equals(kept)).toList();
+        for (NodeId node : others) {
+            states.corrupt(node);
+            done(new RegisterModel.Put(node.value(), "value"));
+            await("the divergence", () -> states.corrupted().contains(node));
+        }
+        world.runFor(LONG);
+        assertTrue(isRejected(new RegisterModel.Get("key1")));
+        long index = status(kept).appliedIndex();
+        await("two more comparisons", () -> status(kept).appliedIndex() >= index + 2);
+
+        for (NodeId node : others) {
+            world.node(node).kill();
+            world.disks().of(node).wipe();
+            cluster.invariants().onDataLoss(node);
+            start(node);
+            awaitFollower(node);
+        }
+
+        await("equal states", this::replicasAgree);
+        assertHas(5);
     }
 }

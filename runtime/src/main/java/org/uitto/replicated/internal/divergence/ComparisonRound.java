@@ -46,6 +46,12 @@ final class ComparisonRound {
         return majority().isEmpty() && reports.values().stream().anyMatch(this::differsFromAny);
     }
 
+    /** Returns whether the state of {@code node} differs from another, and it has no verdict yet. */
+    boolean isInDoubt(NodeId node) {
+        ChecksumReport report = reports.get(node);
+        return report != null && !sentVerdicts.containsKey(node) && differsFromAny(report);
+    }
+
     private boolean differsFromAny(ChecksumReport report) {
         return reports.values().stream().anyMatch(other -> differ(report.state(), other.state()));
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.NotComparab
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.RoundTimeout;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.VerdictOverdue;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.SnapshotCodec;
@@ -47,12 +49,13 @@ import org.uitto.role.GroupStatus;
 /**
  * Detects divergence by comparing the states of a group's replicas. The leader periodically appends a no-op entry with
  * comparison metadata. Each replica that understands it computes the checksum of its state at that entry in the
- * background and reports it to the leader, which sends each its verdict. An idle group is not compared again. Not
- * thread-safe.
+ * background and reports it to the leader, which sends each its verdict. An idle group is compared again only during
+ * a dispute. Not thread-safe.
  */
 public final class StateComparison implements StateComparisonMessage.ComparisonHandler {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RESEND_AFTER = Duration.ofSeconds(1);
+    private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
 
     /** Covers {@link #REPORT_TIMEOUT}, after which a dispute is declared. */
     private static final int MAX_ATTEMPTS = 7;
@@ -68,6 +71,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
      * @param propose appends entries to the log, if this node still leads in that term
      * @param verdict receives this replica's verdict
      * @param verification the verification of the state that this replica has restored
+     * @param isDisputed whether the last verdict found no majority
      */
     public record ComparisonSetup(
             ConsistencyCheckSetup check,
@@ -75,7 +79,8 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             Runnable requestStatus,
             ObjLongConsumer<Payloads> propose,
             Consumer<StateComparisonMessage> verdict,
-            StateVerification verification) {}
+            StateVerification verification,
+            BooleanSupplier isDisputed) {}
 
     private final Participant self;
     private final ComparisonSetup setup;
@@ -98,6 +103,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private long term;
     private ComparisonSchedule schedule;
     private boolean isCheckScheduled;
+    private boolean isRepeatScheduled;
     private boolean isProposing;
 
     // The latest comparison that this node has proposed.
@@ -229,10 +235,26 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             members = status.configuration();
             schedule.onStarted(budget.nowNanos());
             setup.propose().accept(Payloads.single(EntryKind.NO_OP, metadata()), term);
-        } else if (isProposing && leads) {
-            setup.verdict().accept(new NotComparable());
+        } else if (isProposing && leads) { // The only member is its own majority.
+            setup.verdict().accept(new ComparisonResult(applied.index(), Verdict.ALIKE, List.of()));
         }
         isProposing = false;
+    }
+
+    /** A disputed group accepts no writes, so nothing else would start the comparison that ends the dispute. */
+    private void repeatIfDisputed() {
+        if (!isRepeatScheduled && term > 0 && setup.isDisputed().getAsBoolean()) {
+            isRepeatScheduled = true;
+            sendLater(REPEAT_AFTER, new StateComparisonMessage.RepeatComparison());
+        }
+    }
+
+    @Override
+    public void onRepeatComparison() {
+        isRepeatScheduled = false;
+        schedule.onChange(budget.nowNanos());
+        scheduleCheck();
+        repeatIfDisputed();
     }
 
     private byte[] metadata() {
@@ -375,6 +397,12 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             sendVerdicts(open, open.isComplete());
             if (open.isDisputed() && !open.isComplete()) {
                 sendLater(REPORT_TIMEOUT, new RoundTimeout(open.index()));
+                if (term > 0
+                        && open.isInDoubt(self.node())
+                        && !setup.isDisputed().getAsBoolean()) {
+                    // Further writes would also replace each round before its timeout.
+                    setup.verification().holdFor(REPORT_TIMEOUT.multipliedBy(2));
+                }
             }
         } else if (report.index() > applied.index()) {
             earlyReports.removeIf(
@@ -400,6 +428,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
                 send(each.getKey(), each.getValue());
             }
         }
+        repeatIfDisputed();
         if (open.isComplete()) { // If that brought no verdict, the majority runs other classes.
             setup.verdict().accept(new NotComparable());
         }

@@ -87,9 +87,14 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         return error.isPresent() || (isLeaderKnown && verification.isPending());
     }
 
-    /** Returns whether reads, commands and timers wait: until a restored state is verified, or a divergent leader has stepped down. */
+    /** Returns whether reads, commands and timers wait: until a restored or doubtful state has a verdict, or a divergent leader has stepped down. */
     public boolean holdsRequests() {
         return isDiverged() || verification.isHolding();
+    }
+
+    /** Returns why commands and reads are rejected, if the states differ and none has a majority. */
+    public Optional<String> dispute() {
+        return isDiverged() ? Optional.empty() : error;
     }
 
     /** Returns why the state must not be copied to a backup, if there is a reason. */
@@ -150,7 +155,9 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
 
     private void onDispute(long index) {
         String message = "The replicas' states have diverged at index " + index
-                + ", and no state has a majority. The correct" + " state is unknown, so none is replaced." + CAUSE;
+                + ", and no state has a majority. The correct state is unknown, so " + check.group()
+                + " rejects commands and reads. Start any member that is down, or see \"State divergence\" in"
+                + " docs/operate/runbook.md." + CAUSE;
         if (error.isEmpty()) {
             context.getLog().error("{} on node {}: {}", check.group(), self.node(), message);
         }

@@ -40,9 +40,14 @@ public final class StateVerification {
     /** Holds requests for a limited time, if the state is unverified. */
     void hold() {
         if (isPending) {
-            isHolding = true;
-            sendLater.accept(HOLD, new HoldExpired(++holdNumber));
+            holdFor(HOLD);
         }
+    }
+
+    /** Holds requests until the next verdict, but at most for {@code time}. */
+    void holdFor(Duration time) {
+        isHolding = true;
+        sendLater.accept(time, new HoldExpired(++holdNumber));
     }
 
     void onHoldExpired(int number) {

@@ -24,6 +24,8 @@ public sealed interface StateComparisonMessage {
 
         void onCheckSchedule();
 
+        void onRepeatComparison();
+
         void onBudgetAvailable();
 
         void onRoundTimeout(RoundTimeout message);
@@ -160,6 +162,14 @@ public sealed interface StateComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onCheckSchedule();
+        }
+    }
+
+    /** A dispute has lasted long enough to compare the states again. */
+    record RepeatComparison() implements StateComparisonMessage {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+            comparison.onRepeatComparison();
         }
     }
 

@@ -226,7 +226,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                         setup.settings(),
                         limits,
                         setup.clock(),
-                        overloaded),
+                        overloaded,
+                        this::dispute),
                 applied,
                 commands,
                 () -> gate.isClosed() || setup.isNonMember().getAsBoolean(),
@@ -240,7 +241,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 setup,
                 behavior instanceof NestedBehaviorHost host ? host : null,
                 commands,
-                this::holdsCommands,
+                () -> holdsCommands() || isDisputed(),
                 context,
                 scheduler);
     }
@@ -252,7 +253,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 requestRaftStatus,
                 commands::proposeInternal,
                 this::onComparison,
-                repair.verification());
+                repair.verification(),
+                this::isDisputed);
     }
 
     /** Creates the actor that runs {@code behavior}. Each start needs a new behavior instance. */
@@ -366,6 +368,14 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private boolean holdsCommands() {
         return signals.awaitsInheritedEntries() || repair.holdsRequests();
+    }
+
+    private Optional<String> dispute() {
+        return repair.dispute();
+    }
+
+    private boolean isDisputed() {
+        return dispute().isPresent();
     }
 
     /** Returns the address of the leader, if this node is a member and follows one. */
@@ -511,7 +521,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         LeaderTermState<Command, Event, State> leadership = commands.leadership();
         if (leadership == null) {
             return; // The timer continues on the next leader.
-        } else if (commands.isTransferring() || leadership.isFull() || repair.holdsRequests()) {
+        } else if (commands.isTransferring() || leadership.isFull() || repair.holdsRequests() || isDisputed()) {
             timers.postpone(timer.key());
             return;
         }
@@ -696,6 +706,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 getContext(),
                 limits,
                 memory,
+                this::dispute,
                 () -> setup.version().isAtLeast(ProtocolVersion.FOURTH));
         lineage.giveToBehavior(speculative.lineage());
         commands.onLeaderReady(new LeaderTermState<>(term, speculative, behavior, parts));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
@@ -50,6 +51,7 @@ final class WaitingReads<Command, Event, State> {
     private final ReplicaSettings settings;
     private final EventAndReplySizeLimits limits;
     private final LongSupplier clock;
+    private final Supplier<Optional<String>> dispute;
     private final ReplyBatcher replies;
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(Comparator.comparingLong(read -> read.batch().minIndex()));
@@ -58,6 +60,7 @@ final class WaitingReads<Command, Event, State> {
     /**
      * @param clock milliseconds since the epoch
      * @param overloaded runs for each read that is rejected as overload
+     * @param dispute why the state must not be read, if there is a reason
      */
     WaitingReads(
             CommittedState<Event, State> applied,
@@ -66,13 +69,15 @@ final class WaitingReads<Command, Event, State> {
             ReplicaSettings settings,
             EventAndReplySizeLimits limits,
             LongSupplier clock,
-            Runnable overloaded) {
+            Runnable overloaded,
+            Supplier<Optional<String>> dispute) {
         this.applied = applied;
         this.commandHandler = commandHandler;
         this.codec = codec;
         this.settings = settings;
         this.limits = limits;
         this.clock = clock;
+        this.dispute = dispute;
         this.replies = new ReplyBatcher(
                 settings.maxReplyBytes(), results -> new ReadResults(results, applied.index()), overloaded, this::send);
     }
@@ -143,6 +148,11 @@ final class WaitingReads<Command, Event, State> {
     }
 
     private void run(ReadBatch batch) {
+        Optional<String> reason = dispute.get();
+        if (reason.isPresent()) {
+            refuse(batch, Failure.REJECTED, reason.get());
+            return;
+        }
         long number = batch.firstNumber();
         if (batch.payload() instanceof LocalCommands local) {
             for (Object command : local.commands()) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.util.ByteString;
@@ -81,6 +82,7 @@ public final class LeaderTermState<Command, Event, State> {
      * @param appliedIndex supplies the last applied index
      * @param clock milliseconds since the epoch
      * @param memory null if no memory limit applies
+     * @param dispute why new commands are rejected, if there is a reason
      * @param hasFourthVersion whether the group has agreed on protocol version 4
      */
     public record LeadershipSetup(
@@ -93,6 +95,7 @@ public final class LeaderTermState<Command, Event, State> {
             ActorContext<ReplicaInput> context,
             EventAndReplySizeLimits limits,
             @Nullable GroupMemoryLimit memory,
+            Supplier<Optional<String>> dispute,
             BooleanSupplier hasFourthVersion) {}
 
     /** A session's id is the index of its opening entry, and there is no index 0. */
@@ -362,6 +365,8 @@ public final class LeaderTermState<Command, Event, State> {
             return true; // Later commands wait until the proxy has retried it or given it up.
         } else if (!mustWait && command instanceof CodecException unreadable) {
             reject(session, origin, null, String.valueOf(unreadable.getMessage()));
+        } else if (!mustWait && setup.dispute().get().isPresent()) {
+            reject(session, origin, entityId, setup.dispute().get().orElseThrow());
         } else if (mustWait || !runHandler(session, origin, (Command) command, entityId)) {
             origin.handling().ended("deferred");
             return false;

@@ -102,6 +102,18 @@ final class LedgerClientsAndReaders {
         return receipt.event();
     }
 
+    /** Writes through {@code contacts} until the state of {@code node} is corrupt. The group may reject commands from then on. */
+    void corrupt(NodeId node, List<NodeId> contacts) {
+        invariants.corrupt(node);
+        LedgerClient writer =
+                new LedgerClient(nodes.cluster(), invariants, ++startedCount, contacts, PROBE_PAUSE_MILLIS);
+        await(
+                "A client was not served although a majority is healthy",
+                () -> !invariants.isCorruptionPending(),
+                () -> node + " applies no event");
+        writer.stop();
+    }
+
     /** Checks that a linearizable read by a client on {@code node}, which asks that replica first, does not see a corrupt state. */
     void checkRead(NodeId node) {
         Ledger.Head head = ask(

@@ -169,6 +169,10 @@ final class OperatorInvariants {
         toCorrupt.add(node);
     }
 
+    boolean isCorruptionPending() {
+        return !toCorrupt.isEmpty();
+    }
+
     /** Returns whether the event that {@code node} is applying corrupts its state. */
     boolean takeCorruption(NodeId node) {
         return toCorrupt.remove(node);

@@ -354,8 +354,8 @@ final class SimulatedOperator {
         NodeId corrupted = followers.get(0);
         users.setIdle(true);
         nodes.kill(followers.get(1));
-        invariants.corrupt(corrupted);
         users.checkService(members);
+        users.corrupt(corrupted, members);
         runForUpTo(10);
         nodes.cluster()
                 .tellReplica(
@@ -371,6 +371,7 @@ final class SimulatedOperator {
                 () -> commands.stateDigest(corrupted).equals(commands.stateDigest(followers.get(1))),
                 this::statuses);
         users.checkRead(corrupted);
+        users.checkService(members);
         users.setIdle(false);
     }
 

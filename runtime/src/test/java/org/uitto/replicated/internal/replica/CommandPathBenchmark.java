@@ -187,6 +187,7 @@ public class CommandPathBenchmark {
                         context,
                         new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system())),
                         null,
+                        Optional::empty,
                         () -> true));
         BatchHeader header = new BatchHeader(SESSION, 1, 1, 1, 1, false);
         LeaderSession session = Objects.requireNonNull(leadership.admit(

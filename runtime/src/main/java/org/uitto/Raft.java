@@ -79,7 +79,7 @@ public final class Raft implements Extension {
         ProtocolEventPublisher tap =
                 new ProtocolEventPublisher(changed -> system.eventStream().tell(new EventStream.Publish<>(changed)));
         this.proxies = new Proxies(system, settings, criticalActors, adminClient);
-        this.hosting = new LocalReplicaRunner(system, settings, criticalActors, proxies::contactsOf, tap);
+        this.hosting = new LocalReplicaRunner(system, settings, adminClient, criticalActors, proxies::contactsOf, tap);
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
         this.operations = new Operations(
                 system,

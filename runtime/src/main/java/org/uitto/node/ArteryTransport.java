@@ -81,8 +81,14 @@ public final class ArteryTransport implements PeerTransport {
      *
      * @param nodes the configured nodes that are not initial members of the group
      * @param time see {@link PeerTransport#discoveryTime()}
+     * @param unconfirmed see {@link PeerTransport#unconfirmedNodes()}
      */
-    public record Discovery(List<Contact> nodes, Supplier<Duration> time) {}
+    public record Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed) {
+        /** Describes a search that ends after {@code time}, whether or not the nodes reply. */
+        public Discovery(List<Contact> nodes, Supplier<Duration> time) {
+            this(nodes, time, List::of);
+        }
+    }
 
     /**
      * Creates the transport for {@code group}.
@@ -184,6 +190,11 @@ public final class ArteryTransport implements PeerTransport {
     @Override
     public Duration discoveryTime() {
         return discovery.time().get();
+    }
+
+    @Override
+    public List<String> unconfirmedNodes() {
+        return discovery.unconfirmed().get();
     }
 
     @Override

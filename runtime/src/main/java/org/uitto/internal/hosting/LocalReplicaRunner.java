@@ -27,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.history.EventPage;
+import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.logging.ClusterEventLog;
 import org.uitto.internal.logging.GroupMdc;
 import org.uitto.internal.logging.RoleChange;
@@ -92,8 +93,8 @@ public final class LocalReplicaRunner {
     }
 
     /**
-     * The time for which a node with a gap in its event history searches for a node that has the events, before it continues
-     * without them.
+     * The time for which a node with a gap in its event history searches for a node that has the events, before it logs a warning.
+     * With a limited retention period, it then continues without them.
      */
     private static final Duration EVENT_SEARCH_TIMEOUT = Duration.ofMinutes(1);
 
@@ -101,6 +102,7 @@ public final class LocalReplicaRunner {
 
     private final ActorSystem<?> system;
     private final UittoSettings settings;
+    private final AdminClient admin;
     private final CriticalActorWatcher criticalActors;
     private final Function<GroupId, KnownAddresses> contactsOf;
     private final Listener listener;
@@ -133,11 +135,13 @@ public final class LocalReplicaRunner {
     public LocalReplicaRunner(
             ActorSystem<?> system,
             UittoSettings settings,
+            AdminClient admin,
             CriticalActorWatcher criticalActors,
             Function<GroupId, KnownAddresses> contactsOf,
             Listener listener) {
         this.system = system;
         this.settings = settings;
+        this.admin = admin;
         this.criticalActors = criticalActors;
         this.contactsOf = contactsOf;
         this.listener = listener;
@@ -494,7 +498,13 @@ public final class LocalReplicaRunner {
                 bootstrap,
                 settings.raft(),
                 new ArteryTransport(
-                        system, settings.members(), group, contacts, hub, discovery(bootstrap), version::get),
+                        system,
+                        settings.members(),
+                        group,
+                        contacts,
+                        hub,
+                        discovery(group, bootstrap, inheritsState),
+                        version::get),
                 stateMachine,
                 System::nanoTime,
                 new SplittableRandom(),
@@ -519,7 +529,7 @@ public final class LocalReplicaRunner {
      * Connecting is slow only right after this node has started. Later, a few heartbeat intervals are enough for a
      * reply.
      */
-    private ArteryTransport.Discovery discovery(Configuration bootstrap) {
+    private ArteryTransport.Discovery discovery(GroupId group, Configuration bootstrap, boolean isFromSplit) {
         Set<Contact> others = new LinkedHashSet<>(settings.members().contacts().values());
         others.addAll(settings.contactPoints());
         bootstrap
@@ -528,10 +538,17 @@ public final class LocalReplicaRunner {
                 .forEach(node -> settings.members().contactOf(node).ifPresent(others::remove));
         Duration shortest = settings.raft().electionTimeoutMin().dividedBy(others.isEmpty() ? 2 : 1);
         boolean isAlone = bootstrap.members().size() == 1 && others.isEmpty();
-        return new ArteryTransport.Discovery(List.copyOf(others), () -> {
-            Duration left = settings.bootstrapDelay().minusNanos(System.nanoTime() - startedAtNanos);
-            return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
-        });
+        // The log of its parent shows that the group of a split is new.
+        boolean needsReplies = !isFromSplit && !settings.bootstrapDelay().isZero();
+        GroupAbsenceCheck absence = new GroupAbsenceCheck(
+                admin, group, needsReplies ? List.copyOf(others) : List.of(), settings.bootstrapDelay());
+        return new ArteryTransport.Discovery(
+                List.copyOf(others),
+                () -> {
+                    Duration left = settings.bootstrapDelay().minusNanos(System.nanoTime() - startedAtNanos);
+                    return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
+                },
+                absence::unconfirmed);
     }
 
     /**

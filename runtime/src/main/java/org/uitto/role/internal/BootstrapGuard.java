@@ -14,11 +14,13 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  *
  * <p>To its initial members, a group that has moved away from them looks like a new one once their disks are empty. So
  * the node first asks the other nodes whether they know the group, see {@link PeerTransport#discover}. During the
- * discovery, and permanently once a node outside the initial members has shown that it has the group, this node delays
+ * discovery, which lasts until all have replied, and permanently once a node outside the initial members has shown that it has the group, this node delays
  * the hellos that confirm a first start and starts no election. A bootstrap needs the confirmation of every initial
  * member, so one such node is enough. The rules already tolerate any delay. Owned by one actor; not thread-safe.
  */
 final class BootstrapGuard {
+    private static final long WARN_AFTER_NANOS = Duration.ofSeconds(3).toNanos();
+
     private record Kind(NodeId from, Class<?> message) {}
 
     private final RoleContext node;
@@ -28,6 +30,8 @@ final class BootstrapGuard {
 
     /** Never reset: an outage of the existing group must not permit a second one. */
     private boolean existsElsewhere;
+
+    private boolean hasWarned;
 
     BootstrapGuard(RoleContext node) {
         Duration discoveryTime = node.setup.transport().discoveryTime();
@@ -44,7 +48,12 @@ final class BootstrapGuard {
 
     /** Returns whether the node must not take part in a bootstrap now. */
     boolean isClosed() {
-        return couldBootstrap() && (existsElsewhere || node.nowNanos() - discoveryEndNanos < 0);
+        return couldBootstrap() && (existsElsewhere || isDiscovering());
+    }
+
+    private boolean isDiscovering() {
+        return node.nowNanos() - discoveryEndNanos < 0
+                || !node.setup.transport().unconfirmedNodes().isEmpty();
     }
 
     /** Returns whether {@code envelope} is held back. It is then delivered again when the guard opens. */
@@ -89,17 +98,38 @@ final class BootstrapGuard {
             return;
         }
         node.peers().discover();
-        if (!isClosed()) {
+        boolean isClosed = isClosed();
+        if (!isClosed) {
             List.copyOf(delayed.values()).forEach(node.actor.getSelf()::tell);
             delayed.clear();
         }
         RaftSettings settings = node.setup.settings();
         long leftNanos = discoveryEndNanos - node.nowNanos();
+        if (leftNanos <= 0 && isClosed && !existsElsewhere) {
+            leftNanos += WARN_AFTER_NANOS; // The replies are usually about to arrive.
+            if (leftNanos <= 0) {
+                warnOfUnconfirmedNodes();
+            }
+        }
         node.timers.startSingleTimer(
                 BootstrapTick.INSTANCE,
                 leftNanos > 0
                         ? Duration.ofNanos(
                                 Math.min(leftNanos, settings.heartbeatInterval().toNanos()))
                         : settings.electionTimeoutMax());
+    }
+
+    private void warnOfUnconfirmedNodes() {
+        if (!hasWarned) {
+            hasWarned = true;
+            node.logger()
+                    .warn(
+                            "Node {} does not bootstrap group {} yet: it may exist on the nodes at {}, which are unreachable or have"
+                                    + " not loaded their data. Start them. If they are gone permanently, remove them from uitto.members and"
+                                    + " uitto.contact-points, and restart this node.",
+                            node.setup.self(),
+                            node.setup.group(),
+                            node.setup.transport().unconfirmedNodes());
+        }
     }
 }

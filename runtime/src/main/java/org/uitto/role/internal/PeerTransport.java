@@ -1,6 +1,7 @@
 package org.uitto.role.internal;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -54,6 +55,11 @@ public interface PeerTransport {
     /** Returns how long, from now, a reply to {@link #discover} may take; zero if this transport has no discovery. */
     default Duration discoveryTime() {
         return Duration.ZERO;
+    }
+
+    /** Returns the addresses of the nodes that have yet to confirm that they do not have this group, and asks them again. */
+    default List<String> unconfirmedNodes() {
+        return List.of();
     }
 
     /** Ends {@link #quiesce}. */

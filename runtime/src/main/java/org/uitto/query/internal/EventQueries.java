@@ -187,13 +187,18 @@ public final class EventQueries {
                             to,
                             mode)
                     .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to)
-                    .map(event -> event.envelope(event.addTo(ReplicatedOffset.NONE)));
+                    .flatMapConcat(event -> mode == QueryMode.LIVE
+                                    && event.sequenceNr() == to
+                                    && event.offset().part() > 0
+                            ? byPersistenceId(persistenceId, to, to, QueryMode.CURRENT)
+                            : Source.single(event.envelope(event.addTo(ReplicatedOffset.NONE))));
         });
     }
 
     /**
      * Completes after the events with the number {@code to}, or with the first later one. An import may have split one event into several
-     * with the same number, which are in one log entry. A live query cannot wait to see whether another follows. For one materialization.
+     * with the same number, which are in one log entry. A live query cannot wait to see whether another follows, so its caller reads them with a
+     * current query. For one materialization.
      */
     private static Source<Stored, NotUsed> upTo(Source<Stored, NotUsed> stored, long to, QueryMode mode) {
         long[] lastIndex = {Long.MAX_VALUE};

@@ -174,11 +174,14 @@ class MovedLockersTest {
 
         List<String> all = List.of("1 none", "1 coat", "2 none", "2 hat", "3 bag");
         for (int to = 1; to <= 3; to++) {
-            assertEquals(
-                    all.subList(0, Math.min(all.size(), 2 * to)),
-                    get(queries.currentEventsByPersistenceId(persistenceId("a").id(), 0, to)
-                            .map(next -> next.sequenceNr() + " " + ((Content) next.event()).item())
-                            .runWith(Sink.seq(), system)));
+            String id = persistenceId("a").id();
+            for (var query : List.of(
+                    queries.currentEventsByPersistenceId(id, 0, to), queries.eventsByPersistenceId(id, 0, to))) {
+                assertEquals(
+                        all.subList(0, Math.min(all.size(), 2 * to)),
+                        get(query.map(next -> next.sequenceNr() + " " + ((Content) next.event()).item())
+                                .runWith(Sink.seq(), system)));
+            }
         }
     }
 

@@ -13,7 +13,7 @@ import scala.util.Try;
 
 /** An in-memory journal that, for selected groups, stores a write and then reports it as failed. */
 public final class FailAfterWriteJournal extends InmemJournal {
-    static final String SETTINGS = """
+    public static final String SETTINGS = """
         troubled-journal {
           class = "org.uitto.FailAfterWriteJournal"
           plugin-dispatcher = "pekko.actor.default-dispatcher"
@@ -22,7 +22,7 @@ public final class FailAfterWriteJournal extends InmemJournal {
         """;
 
     /** The groups whose writes fail. */
-    static final Set<String> FAILING_GROUPS = ConcurrentHashMap.newKeySet();
+    public static final Set<String> FAILING_GROUPS = ConcurrentHashMap.newKeySet();
 
     public FailAfterWriteJournal(Config config) {
         super(config);

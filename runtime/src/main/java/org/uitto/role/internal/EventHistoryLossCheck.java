@@ -49,7 +49,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
     private @Nullable Move move;
     private volatile long commitIndex;
 
-    /** @param oldestKeptMillis returns the time before which events have expired, in milliseconds since 1970 */
+    /** @param oldestKeptMillis returns the time before which events have expired, in milliseconds since 1970; {@code Long.MIN_VALUE} if they never do */
     public EventHistoryLossCheck(
             GroupId group,
             Replicas replicas,
@@ -139,7 +139,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
                     .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
         }
 
-        /** Returns the oldest page that any present voter has from {@code from} on; empty if none replies. */
+        /** Returns the oldest page that any present voter has from {@code from} on; empty if none replies, or if only a silent one may have an older page that never expires. */
         CompletableFuture<Optional<EventPage>> readOldest(long from) {
             List<CompletableFuture<Optional<EventPage>>> pages = configuration.voters().stream()
                     .map(voter -> read(voter, from))
@@ -148,7 +148,11 @@ public final class EventHistoryLossCheck implements RoleObserver {
                     .thenApply(all -> pages.stream()
                             .flatMap(page -> page.join().stream())
                             .filter(page -> page.lastIndex() >= from)
-                            .min(Comparator.comparingLong(EventPage::firstIndex)));
+                            .min(Comparator.comparingLong(EventPage::firstIndex))
+                            .filter(oldest -> oldest.firstIndex() <= from
+                                    || oldestKeptMillis.getAsLong() > Long.MIN_VALUE
+                                    || pages.stream()
+                                            .allMatch(page -> page.join().isPresent())));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -134,5 +135,23 @@ class EventHistoryLossCheckTest {
 
         histories.put("c", index -> true);
         assertTrue(mayMove("abc", "bc"));
+    }
+
+    @Test
+    void waitsForASilentVoterThatMayHaveTheOnlyCopy() {
+        oldestKeptMillis = Long.MIN_VALUE;
+        List.of("a", "b", "d").forEach(node -> histories.put(node, index -> index > 5));
+        assertFalse(mayMove("abc", "abd"));
+
+        histories.put("c", index -> index > 5);
+        assertTrue(mayMove("abc", "abd"));
+    }
+
+    @Test
+    void replacesASilentVoterIfNoEventIsMissing() {
+        oldestKeptMillis = Long.MIN_VALUE;
+        List.of("a", "b", "d").forEach(node -> histories.put(node, index -> true));
+
+        assertTrue(mayMove("abc", "abd"));
     }
 }

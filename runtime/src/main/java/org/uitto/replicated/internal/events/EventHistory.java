@@ -44,6 +44,7 @@ final class EventHistory {
 
     private final TimerScheduler<Input> timers;
     private final Log log;
+    private final EventRetention retention;
     private final StoredPages main;
     private final StoredPages pending;
     private final HistoryBackfill backfill;
@@ -65,6 +66,7 @@ final class EventHistory {
         String id = retention.persistenceId();
         this.timers = timers;
         this.log = log;
+        this.retention = retention;
         this.main = new StoredPages(
                 context, new HistorySetup(id, retention.keep(), clock), RewritableHistory::props, this::resume);
         this.pending = new StoredPages(
@@ -116,10 +118,15 @@ final class EventHistory {
     }
 
     private void resume() {
-        // Compaction must not wait for a failed journal. Events that are lost here can be fetched from other replicas.
-        boolean hasFailed = main.hasFailed() || pending.hasFailed();
+        // Compaction waits for a failed journal only if the events cannot be fetched from another replica later.
+        boolean skipsCopy = (main.hasFailed() || pending.hasFailed())
+                && (!retention.isOn()
+                        || retention
+                                .others()
+                                .filter(EventPageSource::hasReplicas)
+                                .isPresent());
         awaited.removeIf(each ->
-                (hasFailed || each.index() <= retainedIndex()) && each.done().complete(null));
+                (skipsCopy || each.index() <= retainedIndex()) && each.done().complete(null));
         backfill.resume();
         if (!isReadingLog && canWrite() && retainedIndex() < (awaited.isEmpty() ? dueIndex : appliedIndex)) {
             isReadingLog = true;

@@ -34,4 +34,7 @@ public interface EventPageSource {
 
     /** Skips replicas that are in another history than {@code own}. Call it before the first page. */
     default void requireHistory(Supplier<Lineage> own) {}
+
+    /** Makes a read fail, instead of skipping events, while a replica that may have them does not reply. Call it before the first page. */
+    default void requireAllReplies() {}
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.history.EventPage;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.events.EventFeed.HistoryTask;
@@ -38,6 +39,9 @@ final class HistoryBackfill {
         this.retention = retention;
         this.main = main;
         this.pending = pending;
+        if (retention.keep().isEmpty()) { // Where events expire, every new replica finds a gap.
+            retention.others().ifPresent(EventPageSource::requireAllReplies);
+        }
     }
 
     /** Returns whether the main store has all pending pages, so that new pages can go there directly. */
@@ -69,8 +73,22 @@ final class HistoryBackfill {
             context.pipeToSelf(
                     others.get().from(index),
                     (page, failure) -> new HistoryTask(
-                            failure == null ? () -> onFetched(index, page, next, nowNanos) : this::retry));
+                            failure == null
+                                    ? () -> onFetched(index, page, next, nowNanos)
+                                    : () -> onNoReply(index, failure)));
         }
+    }
+
+    private void onNoReply(long index, Throwable failure) {
+        unavailableSinceNanos = OptionalLong.empty();
+        context.getLog()
+                .warn(
+                        "Cannot copy the events from index {} of {} yet: {}. Start the members that are down, or remove them"
+                                + " from the group, which gives up the events that only they have.",
+                        index,
+                        retention.persistenceId(),
+                        StageFailures.causeOf(failure).getMessage());
+        retry();
     }
 
     private void onFetched(long index, EventPage fetched, EventPage nextPending, long requestedAtNanos) {

@@ -70,6 +70,8 @@ public final class LocalFirstEventPages implements EventPageSource {
     /** Whether the last queried replica had no further events. */
     private volatile boolean isAtEnd;
 
+    private volatile boolean requiresAllReplies;
+
     /** Creates a reader. */
     public LocalFirstEventPages(PagesSetup setup) {
         this.setup = setup;
@@ -109,12 +111,17 @@ public final class LocalFirstEventPages implements EventPageSource {
         history.require(own);
     }
 
+    @Override
+    public void requireAllReplies() {
+        requiresAllReplies = true;
+    }
+
     /** Queries the replicas one after the other. */
     private final class Round {
         private final long index;
         private final long deadline;
         private final Iterator<String> remaining;
-        private boolean hasMissingReply; // Whether a replica has failed to reply.
+        private final List<String> missingReplies = new ArrayList<>();
         private Optional<EventPage> oldest = Optional.empty();
 
         Round(long index, long deadline) {
@@ -132,12 +139,14 @@ public final class LocalFirstEventPages implements EventPageSource {
             return ask(contact, index)
                     .<CompletionStage<EventPage>>handle((reply, failure) -> {
                         if (failure != null || !history.accepts(contact, reply.origin())) {
-                            hasMissingReply |=
-                                    failure != null || !reply.origin().isCurrent();
+                            if (failure != null || !reply.origin().isCurrent()) {
+                                missingReplies.add(contact);
+                            }
                             return next();
                         } else if (history.isBeyondRequired(
                                 reply.origin(), reply.page().lastIndex())) {
-                            hasMissingReply = true; // A restored node, or a history that this replica has yet to apply.
+                            // A restored node, or a history that this replica has yet to apply.
+                            missingReplies.add(contact);
                             return next();
                         }
                         history.took(reply.origin());
@@ -151,8 +160,11 @@ public final class LocalFirstEventPages implements EventPageSource {
                             isAtEnd = false;
                             return new Round(index, deadline).next();
                         } else if (page.lastIndex() < index && oldest.isPresent()) {
-                            return next(); // Other replicas have compacted their logs beyond this index,
-                            // so this one is lagging.
+                            // Others have compacted their logs beyond this index, so it lags or is still starting.
+                            if (requiresAllReplies) {
+                                missingReplies.add(contact);
+                            }
+                            return next();
                         } else if (page.firstIndex() <= index) {
                             preferred = Optional.of(contact);
                             isAtEnd = page.lastIndex() < index;
@@ -168,12 +180,15 @@ public final class LocalFirstEventPages implements EventPageSource {
 
         private CompletionStage<EventPage> finish() {
             preferred = Optional.empty();
-            if (oldest.isPresent() && !hasMissingReply) {
+            if (oldest.isPresent() && missingReplies.isEmpty()) {
                 return CompletableFuture.completedFuture(oldest.get());
             } else if (oldest.isEmpty() && switchHistory(true)) {
                 return CompletableFuture.completedFuture(EventPage.empty(index));
             } else if (!isExpired(deadline) && !candidates().isEmpty()) {
                 return delay().thenCompose(done -> new Round(index, deadline).next());
+            } else if (requiresAllReplies && oldest.isPresent()) {
+                return CompletableFuture.failedFuture(new TimeoutException(
+                        "Only the replicas at " + missingReplies + " may have them, and these are unavailable"));
             }
             return oldest.map(CompletableFuture::completedFuture)
                     .orElseGet(() -> CompletableFuture.failedFuture(noReply()));

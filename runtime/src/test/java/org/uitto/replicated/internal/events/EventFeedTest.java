@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
 import com.typesafe.config.ConfigFactory;
@@ -16,17 +17,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.FailAfterWriteJournal;
 import org.uitto.history.EventPage;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Payloads;
-import org.uitto.log.store.LogStore;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.events.EventFeed.Applied;
 import org.uitto.replicated.internal.events.EventFeed.AwaitRetained;
@@ -42,8 +44,8 @@ import org.uitto.role.internal.RaftInput.GetEntries;
 
 /** Tests where the feed reads events from when the log has been compacted. */
 class EventFeedTest {
-    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(LogStore.JOURNAL_SETTING
-                    + " = pekko.persistence.journal.inmem\n" + "pekko.actor.testkit.typed.single-expect-default = 60 s")
+    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(FailAfterWriteJournal.SETTINGS
+                    + "pekko.actor.testkit.typed { single-expect-default = 60 s, filter-leeway = 60 s }")
             .withFallback(ConfigFactory.load()));
     private static final int MAX_ENTRIES = 4;
 
@@ -300,8 +302,16 @@ class EventFeedTest {
         baseIndex = 30;
         AtomicBoolean isReachable = new AtomicBoolean();
         ActorRef<EventFeed.Input> feed = feed("retried", new EventPageSource() {
+            private boolean waitsForAllMembers;
+
+            @Override
+            public void requireAllReplies() {
+                waitsForAllMembers = true;
+            }
+
             @Override
             public CompletionStage<EventPage> from(long index) {
+                assertTrue(waitsForAllMembers, "events that never expire must not be given up after a timeout");
                 return isReachable.getAndSet(true)
                         ? others(1).from(index)
                         : CompletableFuture.failedFuture(new TimeoutException("as asked"));
@@ -367,5 +377,25 @@ class EventFeedTest {
             assertEquals(events(1, 10), read(feed, 1, 10));
             return null;
         });
+    }
+
+    @Test
+    void theOnlyReplicaKeepsItsLogWhileEventsCannotBeStored() throws Exception {
+        EventRetention retention = new EventRetention(true, Optional.empty(), "uitto/only/events/a", Optional.empty());
+        ActorRef<EventFeed.Input> feed = KIT.spawn(EventFeed.create(new FeedSetup(raft(), retention, () -> 0)));
+        CompletableFuture<Void> retained = new CompletableFuture<>();
+        CompletableFuture<Void> compacted = retained.thenRun(() -> baseIndex = 40);
+        feed.tell(new AwaitRetained(40, retained));
+
+        FailAfterWriteJournal.FAILING_GROUPS.add("only");
+        LoggingTestKit.error("Event retention for uitto/only/events/a is interrupted")
+                .expect(KIT.system(), () -> {
+                    feed.tell(new Applied(1, 2, 40, Map.of()));
+                    return feed;
+                });
+        FailAfterWriteJournal.FAILING_GROUPS.remove("only");
+
+        compacted.get(1, TimeUnit.MINUTES);
+        assertEquals(events(1, 40), read(feed, 1, 40));
     }
 }

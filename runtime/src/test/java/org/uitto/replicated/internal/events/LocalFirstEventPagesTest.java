@@ -1,6 +1,8 @@
 package org.uitto.replicated.internal.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -33,15 +36,19 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 class LocalFirstEventPagesTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final List<String> contacts = new CopyOnWriteArrayList<>();
-    private final LocalFirstEventPages pages = new LocalFirstEventPages(new PagesSetup(
-            kit.system(),
-            new GroupId("group"),
-            () -> contacts,
-            contact -> Adapter.toClassic(kit.system()).actorSelection("/user/" + contact),
-            contacts::addAll,
-            Optional::empty,
-            Optional.empty(),
-            Duration.ofSeconds(60)));
+    private final LocalFirstEventPages pages = pages(Duration.ofSeconds(60));
+
+    private LocalFirstEventPages pages(Duration timeout) {
+        return new LocalFirstEventPages(new PagesSetup(
+                kit.system(),
+                new GroupId("group"),
+                () -> contacts,
+                contact -> Adapter.toClassic(kit.system()).actorSelection("/user/" + contact),
+                contacts::addAll,
+                Optional::empty,
+                Optional.empty(),
+                timeout));
+    }
 
     @AfterEach
     void end() {
@@ -212,5 +219,21 @@ class LocalFirstEventPagesTest {
 
         assertEquals("own", sourceOfPageFrom(90));
         assertEquals("own", sourceOfPageFrom(200));
+    }
+
+    @Test
+    void aReplicaSkipsEventsOnlyIfAllMembersLackThem() throws Exception {
+        contacts.addAll(List.of("joined", "starting", "down"));
+        replica("joined", 16, 20);
+        replica("starting", 1, 0);
+        LocalFirstEventPages backfill = pages(Duration.ZERO);
+        backfill.requireAllReplies();
+
+        String error = assertThrows(ExecutionException.class, () -> joined(backfill.from(1)))
+                .toString();
+        assertTrue(error.contains("[starting, down]"), error);
+
+        contacts.retainAll(List.of("joined"));
+        assertEquals(16, joined(backfill.from(1)).firstIndex());
     }
 }

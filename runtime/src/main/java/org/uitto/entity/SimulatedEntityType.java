@@ -71,13 +71,9 @@ public final class SimulatedEntityType<Command> {
         new HostedEntityType<>(entity, router).start(true);
     }
 
-    /** Like {@link EntityRef#ask}. */
-    public <T> CompletionStage<T> ask(String entityId, Function<ActorRef<T>, Command> command, Duration timeout) {
-        return CompletionStageConverter.direct(AskPattern.<EntityCommand<Command>, T>ask(
-                router.host(),
-                replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
-                timeout,
-                router.node().system().scheduler()));
+    /** Returns the reference that routes commands, like the result of {@link ClusterSharding#init}. */
+    public ActorRef<EntityCommand<Command>> ref() {
+        return router.host();
     }
 
     /** Like {@link EntityRef#read}. */

@@ -42,6 +42,15 @@ public final class LinearizabilityChecker<S, I, R> {
      * undecided part.
      */
     public LinearizabilityVerdict check(List<Operation<I, R>> history) {
+        return check(history, false);
+    }
+
+    /** Also requires that the operations of each client take effect in the order of {@code history}, even if they overlap. */
+    LinearizabilityVerdict checkInClientOrder(List<Operation<I, R>> history) {
+        return check(history, true);
+    }
+
+    private LinearizabilityVerdict check(List<Operation<I, R>> history, boolean keepsClientOrder) {
         Map<Object, List<Operation<I, R>>> parts = new LinkedHashMap<>();
         for (Operation<I, R> operation : history) {
             if (matters(operation)) {
@@ -52,7 +61,7 @@ public final class LinearizabilityChecker<S, I, R> {
         LinearizabilityVerdict verdict = new LinearizabilityVerdict.Linearizable();
         for (Map.Entry<Object, List<Operation<I, R>>> part : parts.entrySet()) {
             LinearizabilityVerdict ofPart =
-                    new LinearizationSearch<>(model, part.getKey(), part.getValue(), stepLimit).run();
+                    new LinearizationSearch<>(model, part.getKey(), part.getValue(), keepsClientOrder, stepLimit).run();
             if (ofPart instanceof LinearizabilityVerdict.Violation) {
                 return ofPart;
             } else if (!ofPart.isLinearizable()) {

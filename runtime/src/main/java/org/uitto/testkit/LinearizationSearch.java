@@ -3,11 +3,14 @@ package org.uitto.testkit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -31,6 +34,11 @@ final class LinearizationSearch<S, I, R> {
     /** For each operation of unknown outcome, the previous one with the same input; -1 if there is none. */
     private final int[] previousEquivalent;
 
+    /** For each operation, the completed one that must precede it because of its client's order; -1 if there is none. */
+    private final int[] predecessor;
+    /** For each operation, the completed one that must follow it; -1 if there is none. */
+    private final int[] successor;
+
     private final BitSet done = new BitSet();
     private final List<Choice<S>> path = new ArrayList<>();
     private final Set<Visited<S>> visited = new HashSet<>();
@@ -50,7 +58,12 @@ final class LinearizationSearch<S, I, R> {
      */
     private record Visited<S>(int firstOpen, BitSet doneBehind, BitSet doneOfUnknown, S state) {}
 
-    LinearizationSearch(SequentialModel<S, I, R> model, Object part, List<Operation<I, R>> unordered, long stepLimit) {
+    LinearizationSearch(
+            SequentialModel<S, I, R> model,
+            Object part,
+            List<Operation<I, R>> unordered,
+            boolean keepsClientOrder,
+            long stepLimit) {
         this.model = model;
         this.part = part;
         this.stepLimit = stepLimit;
@@ -60,6 +73,10 @@ final class LinearizationSearch<S, I, R> {
         this.completedCount = (int)
                 operations.stream().filter(operation -> !isUnknown(operation)).count();
         this.previousEquivalent = findEquivalents();
+        List<Operation<I, R>> ordered = new ArrayList<>(keepsClientOrder ? unordered : List.of());
+        this.predecessor = findPreviousOfClient(ordered);
+        Collections.reverse(ordered);
+        this.successor = findPreviousOfClient(ordered);
         this.state = model.initial();
     }
 
@@ -97,6 +114,10 @@ final class LinearizationSearch<S, I, R> {
     }
 
     private boolean tryNext(int number) {
+        if ((predecessor[number] >= 0 && !done.get(predecessor[number]))
+                || (successor[number] >= 0 && done.get(successor[number]))) {
+            return false;
+        }
         Operation<I, R> operation = operations.get(number);
         SequentialModel.Step<S, R> step = model.apply(state, operation.input());
         if (operation.result() != null && !operation.result().equals(step.result())) {
@@ -175,6 +196,23 @@ final class LinearizationSearch<S, I, R> {
         return Arrays.stream(numbers)
                 .mapToObj(number -> operations.get(number).toString())
                 .toList();
+    }
+
+    /** Returns for each operation the completed one of its client that is last before it in {@code ordered}, or -1. */
+    private int[] findPreviousOfClient(List<Operation<I, R>> ordered) {
+        IdentityHashMap<Operation<I, R>, Integer> numbers = new IdentityHashMap<>();
+        IntStream.range(0, ordered.size()).forEach(number -> numbers.put(operations.get(number), number));
+        int[] previous = new int[operations.size()];
+        Arrays.fill(previous, -1);
+        Map<String, Integer> last = new HashMap<>();
+        for (Operation<I, R> operation : ordered) {
+            int number = Objects.requireNonNull(numbers.get(operation));
+            previous[number] = last.getOrDefault(operation.client(), -1);
+            if (!isUnknown(operation)) {
+                last.put(operation.client(), number);
+            }
+        }
+        return previous;
     }
 
     private int[] findEquivalents() {

@@ -35,7 +35,7 @@ public final class Models {
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityChecker<>(new HandlerModel<>(Rehearsal.of(behavior), values, part), stepLimit)
-                        .check(history);
+                        .checkInClientOrder(history);
             }
         };
     }
@@ -49,9 +49,26 @@ public final class Models {
                     ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
-                return new LinearizabilityChecker<>(new UserModelAdapter<>(model, values), stepLimit).check(history);
+                return new LinearizabilityChecker<>(new UserModelAdapter<>(model, values), stepLimit)
+                        .checkInClientOrder(
+                                history.stream().map(Models::unknownIfNoReply).toList());
             }
         };
+    }
+
+    /** A user's model has no result that stands for a missing reply. */
+    private static <I> Operation<I, SequentialSemantics.Reply> unknownIfNoReply(
+            Operation<I, SequentialSemantics.Reply> sent) {
+        SequentialSemantics.Reply reply = sent.result();
+        return reply != null && reply.isNone()
+                ? new Operation<>(
+                        sent.client(),
+                        sent.input(),
+                        sent.callNanos(),
+                        sent.returnNanos(),
+                        Operation.Outcome.UNKNOWN,
+                        null)
+                : sent;
     }
 
     /**

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <I> the input type
  * @param <R> the result type
- * @param client the caller; a client has at most one operation in flight
+ * @param client the caller
  * @param input the request
  * @param callNanos the time of the call
  * @param returnNanos the time of the reply, not before the call; meaningless if {@code outcome} is UNKNOWN

@@ -38,7 +38,13 @@ public abstract class SequentialSemantics<Command> {
             this.values = values;
         }
 
-        static Reply none(ValueComparator values) {
+        @SuppressWarnings("ReferenceEquality") // A reply may have the same text.
+        boolean isNone() {
+            return message == NO_REPLY;
+        }
+
+        /** Returns the result of a command that was handled without a reply. */
+        public static Reply none(ValueComparator values) {
             return new Reply(NO_REPLY, values);
         }
 

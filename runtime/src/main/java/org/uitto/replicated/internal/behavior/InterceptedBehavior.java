@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Lineage;
@@ -36,7 +37,9 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         Effect<Event, State> command(State state, Command command, CommandHandler<Command, Event, State> handler);
 
         /** Calls {@code handler} with {@code event}. */
-        State event(State state, Event event, EventHandler<State, Event> handler);
+        default State event(State state, Event event, EventHandler<State, Event> handler) {
+            return handler.apply(state, event);
+        }
     }
 
     @Override
@@ -59,6 +62,23 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     @Override
     public Iterator<?> timerCorrections(Object state) {
         return behavior instanceof NestedBehaviorHost host ? host.timerCorrections(state) : Collections.emptyIterator();
+    }
+
+    @Override
+    public boolean inheritsState() {
+        return behavior instanceof NestedBehaviorHost host && host.inheritsState();
+    }
+
+    @Override
+    public CompletionStage<?> inheritedState() {
+        return ((NestedBehaviorHost) behavior).inheritedState();
+    }
+
+    @Override
+    public void passOn(Object state) {
+        if (behavior instanceof NestedBehaviorHost host) {
+            host.passOn(state);
+        }
     }
 
     @Override

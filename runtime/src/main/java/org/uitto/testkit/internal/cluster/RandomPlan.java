@@ -94,7 +94,8 @@ public final class RandomPlan {
      */
     public long waitNanos(int client, int turn, long nowNanos) {
         if (repeated.isEmpty()) {
-            commands.add(new PlannedCommand(commands.size() + 1, client, turn, nowNanos, false));
+            commands.add(new PlannedCommand(
+                    commands.size() + 1, client, turn, nowNanos, false, PlannedCommand.Mode.ASK_AND_WAIT));
             return 0;
         }
         Long before = turnsOf(client).get(turn);

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.internal.cluster.PlannedCommand.Mode;
 import org.uitto.testkit.internal.support.Fault;
 
 /**
@@ -55,11 +56,18 @@ public record RunPlan(
             SeededRandom random = SeededRandom.named(seed, "times of client " + client);
             long atMillis = random.between(0, 1_000);
             long longestPause = Math.max(1, 2 * random.between(1, FAULT_PERIOD_MILLIS) / commandsEach);
+            double pipelinedShare = random.chance(0.25) ? 0 : random.between(50, 90) / 100.0;
+            long pauseMillis =
+                    0; // The pauses that a burst omits follow it, so that the commands still span the faults.
             for (int i = 0; i < commandsEach; i++) {
                 boolean isAfterFaults = i >= commandsEach - COMMANDS_AFTER_FAULTS;
-                commands.add(
-                        new PlannedCommand(commands.size() + 1, client, i + 1, MILLISECOND * atMillis, isAfterFaults));
-                atMillis += random.between(0, longestPause);
+                boolean waits = isAfterFaults || !random.chance(pipelinedShare);
+                Mode mode = waits ? Mode.ASK_AND_WAIT : random.chance(0.6) ? Mode.TELL : Mode.ASK;
+                commands.add(new PlannedCommand(
+                        commands.size() + 1, client, i + 1, MILLISECOND * atMillis, isAfterFaults, mode));
+                pauseMillis += random.between(0, longestPause);
+                atMillis += waits ? pauseMillis : random.below(2) * random.between(1, 10);
+                pauseMillis = waits ? 0 : pauseMillis;
             }
         }
         return commands;

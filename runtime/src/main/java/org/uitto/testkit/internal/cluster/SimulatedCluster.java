@@ -84,6 +84,9 @@ import org.uitto.testkit.internal.support.LogSilencer;
 public final class SimulatedCluster {
     public static final GroupId GROUP = new GroupId("simulated");
 
+    /** The command timeout of the clients' proxies. */
+    public static final Duration GIVE_UP_AFTER = Duration.ofSeconds(2);
+
     private final World world;
     private final SimulatedSystem system;
     private final Configuration configuration;
@@ -588,7 +591,7 @@ public final class SimulatedCluster {
                                 Duration.ofMillis(50),
                                 Duration.ofMillis(200),
                                 Duration.ofMillis(400),
-                                Duration.ofSeconds(2)),
+                                GIVE_UP_AFTER),
                         world.node(client).clock(),
                         UnaryOperator.identity()));
             });

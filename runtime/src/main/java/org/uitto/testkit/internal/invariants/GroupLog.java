@@ -74,6 +74,10 @@ final class GroupLog {
         return committed.size();
     }
 
+    boolean hasCommittedEntryOf(long term) {
+        return committed.stream().anyMatch(entry -> entry.position().term() == term);
+    }
+
     /** Returns whether a committed configuration has named {@code storage}. */
     boolean hasNamed(StorageId storage) {
         return namedStorages.contains(storage);

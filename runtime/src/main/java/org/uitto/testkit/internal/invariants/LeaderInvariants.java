@@ -34,6 +34,19 @@ final class LeaderInvariants {
         return Optional.ofNullable(leaders.get(term));
     }
 
+    /** Returns the last term that {@code node} has led; 0 if there is none. */
+    long lastTermOf(NodeId node) {
+        return leaders.entrySet().stream()
+                .filter(led -> led.getValue().equals(node))
+                .mapToLong(Map.Entry::getKey)
+                .max()
+                .orElse(0);
+    }
+
+    boolean hasLeaderAfter(long term) {
+        return leaders.keySet().stream().anyMatch(led -> led > term);
+    }
+
     /** Checks a node that is leader after a transition; {@code now} is its log. */
     void checkLeader(NodeInvariants node, Leader leader, RoleState before, LogView now) {
         boolean isNew = !(before instanceof Leader);

@@ -197,6 +197,10 @@ public final class RaftInvariants {
         return checkers.get(node);
     }
 
+    boolean hasCommittedEntryOf(long term) {
+        return log.hasCommittedEntryOf(term);
+    }
+
     LeaderInvariants leaders() {
         return leaders;
     }

@@ -3,7 +3,6 @@ package org.uitto.testkit.internal.run;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.NodeId;
@@ -54,8 +53,8 @@ final class ScriptDriver<Command> extends ScriptedRun<Command> {
             clients.start(client, () -> {});
             world.runUntil(() -> clients.isStarted(client), TIMEOUT);
         }
-        CompletionStage<Object> result = clients.ask(client, replyTo -> command.apply(replyTo.narrow()), outcome -> {});
-        return asked(result.toCompletableFuture());
+        return asked(clients.send(client, false, replyTo -> command.apply(replyTo.narrow()), outcome -> {})
+                .thenApply(result -> result.reply().orElseThrow()));
     }
 
     @Override

@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.Effect;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.testkit.History;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.SequentialSemantics.Reply;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.invariants.CommandInvariants;
+import org.uitto.testkit.internal.invariants.CommandInvariants.Result;
 import org.uitto.testkit.internal.support.SentCommand;
 import org.uitto.testkit.internal.support.ValueComparator;
 import org.uitto.testkit.internal.support.ValueFormatter;
@@ -47,11 +47,11 @@ final class SimulatedClients<Command> {
     private final SimulatedCluster cluster;
     private final ValueComparator values;
     private final Story story;
-    private final History<SentCommand<Command>, Reply> history;
+    private final CommandInvariants invariants;
+    private final List<Operation<SentCommand<Command>, Reply>> history = new ArrayList<>();
     private final Map<String, ActorRef<Object>> proxies = new HashMap<>();
     private final Map<ActorRef<?>, PendingCommand> pending = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
-    private int sentCount;
     private int repliedCount;
     private int unknownCount;
 
@@ -61,7 +61,8 @@ final class SimulatedClients<Command> {
         this.cluster = cluster;
         this.values = values;
         this.story = story;
-        this.history = new History<>(world::nowNanos);
+        this.invariants =
+                new CommandInvariants(world, system, cluster.nodes(), SimulatedCluster.GIVE_UP_AFTER, TIMEOUT);
     }
 
     /** Starts the client's machine. */
@@ -83,20 +84,23 @@ final class SimulatedClients<Command> {
      * @param command creates the command from the reference to reply to
      * @param onComplete receives the outcome
      */
-    CompletionStage<Object> ask(
-            String client, Function<ActorRef<Object>, Command> command, Consumer<Operation.Outcome> onComplete) {
+    CompletableFuture<Result> send(
+            String client,
+            boolean isTell,
+            Function<ActorRef<Object>, Command> command,
+            Consumer<Operation.Outcome> onComplete) {
         ActorRef<Object> proxy = proxies.get(client);
         if (proxy == null) {
             throw new IllegalStateException("Client " + client + " has not started");
         }
         PendingCommand pendingCommand = new PendingCommand(client);
-        CompletionStage<Object> result = CompletionStageConverter.direct(AskPattern.<Object, Object>ask(
+        CompletableFuture<Result> result = invariants.send(
+                new NodeId(client),
                 proxy,
-                replyRef -> pendingCommand.register(command.apply(replyRef), replyRef),
-                TIMEOUT,
-                system.scheduler()));
-        pendingCommand.result = result.toCompletableFuture();
-        result.whenCompleteAsync(
+                isTell,
+                replyRef -> pendingCommand.register(command.apply(replyRef), replyRef));
+        pendingCommand.result = result;
+        var unused = result.whenCompleteAsync(
                 (reply, failure) -> onComplete.accept(pendingCommand.complete(reply, failure)),
                 system.executionContext());
         return result;
@@ -107,10 +111,9 @@ final class SimulatedClients<Command> {
         final String client;
         String text = "";
         String id = "";
-        CompletableFuture<Object> result = new CompletableFuture<>();
+        CompletableFuture<Result> result = new CompletableFuture<>();
         Optional<NodeId> handledBy = Optional.empty();
-        private @Nullable ActorRef<Object> replyTo;
-        private History<SentCommand<Command>, Reply>.@Nullable Call call;
+        final int index = history.size();
 
         PendingCommand(String client) {
             this.client = client;
@@ -118,22 +121,44 @@ final class SimulatedClients<Command> {
 
         Command register(Command command, ActorRef<Object> replyRef) {
             text = ValueFormatter.text(command);
-            id = text + " of " + client + ", number " + ++sentCount;
-            replyTo = replyRef;
+            id = text + " of " + client + ", number " + (index + 1);
             pending.put(replyRef, this);
-            call = history.call(client, new SentCommand<>(command, replyRef));
+            String entity = CommandInvariants.entityOf(command); // A client's order holds for each entity.
+            history.add(new Operation<>(
+                    entity.isEmpty() ? client : client + " to " + entity,
+                    new SentCommand<>(command, replyRef),
+                    world.nowNanos(),
+                    world.nowNanos(),
+                    Operation.Outcome.UNKNOWN,
+                    null));
             return command;
         }
 
-        Operation.Outcome complete(@Nullable Object reply, @Nullable Throwable failure) {
-            pending.remove(replyTo);
-            var known = java.util.Objects.requireNonNull(call);
-            if (reply != null) {
+        /** Records the outcome. A command with a deferred reply may take effect after later ones, like that of another client. */
+        private Operation.Outcome end(Operation.Outcome outcome, @Nullable Reply reply, boolean isDeferred) {
+            Operation<SentCommand<Command>, Reply> call = history.get(index);
+            history.set(
+                    index,
+                    new Operation<>(
+                            isDeferred ? client + "." + (index + 1) : call.client(),
+                            call.input(),
+                            call.callNanos(),
+                            world.nowNanos(),
+                            outcome,
+                            reply));
+            return outcome;
+        }
+
+        Operation.Outcome complete(@Nullable Result success, @Nullable Throwable failure) {
+            pending.remove(history.get(index).input().replyTo());
+            if (success != null && success.reply().isEmpty()) {
+                return end(Operation.Outcome.OK, Reply.none(values), false);
+            } else if (success != null) {
+                Object reply = success.reply().orElseThrow();
                 repliedCount++;
-                known.ok(new Reply(reply, values));
                 String handler = handledBy.map(NodeId::value).orElse(client);
                 story.message(world.nowNanos(), handler, client, ValueFormatter.text(reply));
-                return Operation.Outcome.OK;
+                return end(Operation.Outcome.OK, new Reply(reply, values), success.isDeferred());
             }
             String cause = failure instanceof ReplicationException
                     ? failure.getClass().getSimpleName() + ": " + failure.getMessage()
@@ -146,17 +171,15 @@ final class SimulatedClients<Command> {
                         DetectedBug.Kind.NOT_SERIALIZABLE, "The command " + text + " fails: " + failure.getMessage()));
             }
             if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
-                known.fail();
-                return Operation.Outcome.FAIL;
+                return end(Operation.Outcome.FAIL, null, false);
             }
             unknownCount++;
-            known.unknown();
             return Operation.Outcome.UNKNOWN;
         }
     }
 
-    /** Records that {@code node} is handling {@code command}. */
-    void onHandle(NodeId node, Object command) {
+    /** Calls {@code handler} for {@code command} on {@code node}, and records and checks the call. */
+    <Event, State> Effect<Event, State> handle(NodeId node, Object command, Supplier<Effect<Event, State>> handler) {
         Optional<PendingCommand> asked = ValueFormatter.refIn(command).map(pending::get);
         if (asked.isPresent()) {
             asked.get().handledBy = Optional.of(node);
@@ -164,6 +187,12 @@ final class SimulatedClients<Command> {
         } else {
             story.note(world.nowNanos(), Story.Kind.NOTE, node.value(), "handles " + ValueFormatter.text(command));
         }
+        return invariants.handle(0, cluster.invariants(), node, command, handler);
+    }
+
+    /** Returns whether every command has an outcome. */
+    boolean isIdle() {
+        return pending.isEmpty();
     }
 
     /** Returns the pending commands whose replies have already arrived. */
@@ -174,9 +203,9 @@ final class SimulatedClients<Command> {
                 .toList();
     }
 
-    /** Returns the history so far. */
+    /** Returns the history so far, in the order of sending. */
     List<Operation<SentCommand<Command>, Reply>> operations() {
-        return history.operations();
+        return history;
     }
 
     int repliedCount() {

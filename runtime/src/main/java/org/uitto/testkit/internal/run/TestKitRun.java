@@ -125,6 +125,9 @@ final class TestKitRun<Command, Event, State> {
                 setupRandom.chance(0.5) ? setupRandom.between(200, 5_000) : Long.MAX_VALUE,
                 SimulatedCluster.SessionBounds.GENEROUS,
                 this::observerOf);
+        if (settings.generator().isPresent() && setupRandom.chance(0.5)) {
+            cluster.startUpgraded();
+        }
         this.clients = new SimulatedClients<>(cluster, values, story);
         this.faults = new FaultInjector(cluster, this::start, story, false, coverage);
         this.replicas = new ReplicaMonitor(cluster, settings.name(), corruptor);
@@ -280,12 +283,22 @@ final class TestKitRun<Command, Event, State> {
         world.after(next.atNanos() - world.nowNanos(), () -> {
             CommandGenerator<Command> generator = settings.generator().orElseThrow();
             SeededRandom random = SeededRandom.named(plan.seed(), "command " + next.number());
-            clients.ask(name, replyTo -> generator.draw(random, replyTo), outcome -> {
-                if (next.isAfterFaults()) {
-                    gotReplyAfterFaults.merge(number, outcome != Operation.Outcome.UNKNOWN, Boolean::logicalOr);
-                }
+            boolean waits = next.mode() == PlannedCommand.Mode.ASK_AND_WAIT;
+            var unused = clients.send(
+                    name,
+                    next.mode() == PlannedCommand.Mode.TELL,
+                    replyTo -> generator.draw(random, replyTo),
+                    outcome -> {
+                        if (next.isAfterFaults()) {
+                            gotReplyAfterFaults.merge(number, outcome != Operation.Outcome.UNKNOWN, Boolean::logicalOr);
+                        }
+                        if (waits) {
+                            sendNext(number, name);
+                        }
+                    });
+            if (!waits) {
                 sendNext(number, name);
-            });
+            }
         });
     }
 
@@ -327,7 +340,7 @@ final class TestKitRun<Command, Event, State> {
                 sendNext(number, "c" + number);
             }
         });
-        world.runUntil(() -> busyClients == 0, RECOVERY_TIMEOUT);
+        world.runUntil(() -> busyClients == 0 && clients.isIdle(), RECOVERY_TIMEOUT);
         gotReplyAfterFaults.forEach((client, gotReply) -> {
             if (!gotReply) {
                 throw new DetectedBug(
@@ -390,10 +403,12 @@ final class TestKitRun<Command, Event, State> {
         @Override
         public Effect<Event, State> command(
                 State state, Command command, CommandHandler<Command, Event, State> handler) {
-            clients.onHandle(node, command);
-            return reportingAssertions(() -> settings.checksHandlers()
-                    ? checker.command(state, command, handler)
-                    : handler.apply(state, command));
+            return clients.handle(
+                    node,
+                    command,
+                    () -> reportingAssertions(() -> settings.checksHandlers()
+                            ? checker.command(state, command, handler)
+                            : handler.apply(state, command)));
         }
 
         /** A replica would only reject a command whose handler fails an assertion; the simulation fails instead. */

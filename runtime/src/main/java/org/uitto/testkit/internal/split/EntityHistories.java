@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Consistency;
 import org.uitto.testkit.internal.split.HashChain.Event;
+import org.uitto.testkit.internal.split.HashChain.Rule;
 import org.uitto.testkit.internal.split.HashChain.State;
 import org.uitto.testkit.internal.split.HashChain.Version;
 
@@ -19,12 +20,18 @@ final class EntityHistories {
     private static final class SentCommand {
         private final String sender;
         private final String entityId;
+        private final Rule rule;
+        /** The number of events that were acknowledged when it was sent. */
+        private final int minCount;
+
         private @Nullable Version result;
         private boolean isRefused;
 
-        SentCommand(String sender, String entityId) {
+        SentCommand(String sender, String entityId, Rule rule, int minCount) {
             this.sender = sender;
             this.entityId = entityId;
+            this.rule = rule;
+            this.minCount = minCount;
         }
     }
 
@@ -32,6 +39,7 @@ final class EntityHistories {
     private static final class History {
         private final List<Version> versions = new ArrayList<>(List.of(State.EMPTY.version()));
         private final Map<String, Integer> lastCommandBySender = new HashMap<>();
+        private final Map<String, Integer> lastReplyBySender = new HashMap<>();
         private State state = State.EMPTY;
 
         /** The highest count that any client has seen in the reply to a command or a linearizable read. */
@@ -39,13 +47,11 @@ final class EntityHistories {
     }
 
     private final Violations violations;
-    private final boolean keepsOrder;
     private final Map<String, History> histories = new TreeMap<>();
     private final List<SentCommand> commands = new ArrayList<>();
 
     EntityHistories(Violations violations, SplitSetup setup) {
         this.violations = violations;
-        this.keepsOrder = setup.keepsOrder();
         setup.entityIds().forEach(id -> histories.put(id, new History()));
     }
 
@@ -54,8 +60,8 @@ final class EntityHistories {
     }
 
     /** Records a command that is about to be sent, and returns its id. */
-    int onSend(String sender, String entityId) {
-        commands.add(new SentCommand(sender, entityId));
+    int onSend(String sender, String entityId, Rule rule) {
+        commands.add(new SentCommand(sender, entityId, rule, acknowledgedCount(entityId)));
         return commands.size() - 1;
     }
 
@@ -81,7 +87,7 @@ final class EntityHistories {
         command.result = history.state.version();
         Integer before = history.lastCommandBySender.put(command.sender, event.id());
         violations.require(
-                !keepsOrder || before == null || before <= event.id(),
+                before == null || before <= event.id(),
                 "The commands of one sender took effect out of order",
                 command.sender,
                 entityId,
@@ -92,9 +98,33 @@ final class EntityHistories {
     /** Checks the reply to command {@code id}. */
     void onReply(int id, Version reply) {
         SentCommand command = commands.get(id);
+        command.isRefused = command.result == null;
         violations.require(
-                reply.equals(command.result), "A reply is not that of the command's committed event", id, reply);
-        onAcknowledged(command.entityId, reply);
+                command.isRefused ? !command.rule.accepts(id, reply) : reply.equals(command.result),
+                "A reply is not that of the command's committed event",
+                id,
+                reply);
+        Integer before = of(command.entityId).lastReplyBySender.put(command.sender, reply.count());
+        violations.require(
+                before == null || before <= reply.count(),
+                "A command saw an older state than the previous one of its sender",
+                id,
+                reply);
+        onRead(command.entityId, Consistency.linearizable(), command.minCount, reply);
+    }
+
+    /** Checks command {@code id}, which has neither a reply nor a failure: it has persisted, or a recent state has refused it. */
+    void onNoReply(int id) {
+        SentCommand command = commands.get(id);
+        command.isRefused = command.result == null;
+        violations.require(
+                !command.isRefused
+                        || of(command.entityId).versions.stream()
+                                .skip(command.minCount)
+                                .anyMatch(version -> !command.rule.accepts(id, version)),
+                "A tell was lost silently",
+                id,
+                command.sender);
     }
 
     /** Checks a failure of command {@code id} which promises that the command has no effect. */

@@ -7,6 +7,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -21,6 +22,9 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
 
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Chain");
 
+    /** The message of the exception of {@link Response#THROW}. */
+    static final String REFUSAL = "refused by its rule";
+
     static final String REGISTRATIONS = """
             uitto.kryo.registrations {
               "org.uitto.testkit.internal.split.HashChain$Command" { Append = 1300, Read = 1301, Expire = 1302 }
@@ -28,19 +32,57 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
               "org.uitto.testkit.internal.split.HashChain$State" = 1305
               "org.uitto.testkit.internal.split.HashChain$Version" = 1306
               "org.uitto.testkit.internal.split.HashChain$Deadline" = 1307
+              "org.uitto.testkit.internal.split.HashChain$Rule" = 1308
+              "org.uitto.testkit.internal.split.HashChain$Response" = 1309
             }
             """;
+
+    /** The steps of a command's effect. */
+    enum Response {
+        REPLY,
+        RUN_THEN_REPLY,
+        REPLY_THEN_RUN,
+        THROW,
+        RUN,
+        NOTHING
+    }
+
+    /**
+     * Makes the effect of a command depend on all earlier events.
+     *
+     * @param acceptedPercent the share of the versions at which the command persists; at the others it is refused
+     */
+    record Rule(int acceptedPercent, Response ifAccepted, Response ifRefused) implements KryoSerializable {
+        static final Rule ALWAYS = new Rule(100, Response.REPLY, Response.REPLY);
+
+        /** Draws a rule. Only a tell may get no reply. */
+        static Rule drawn(SeededRandom random, boolean isTell) {
+            List<Response> choices = new ArrayList<>(List.of(
+                    Response.REPLY, Response.REPLY, Response.REPLY, Response.RUN_THEN_REPLY, Response.REPLY_THEN_RUN));
+            if (isTell) {
+                choices.addAll(List.of(Response.RUN, Response.NOTHING, Response.NOTHING));
+            }
+            return new Rule(
+                    random.chance(0.3) ? 100 : 40,
+                    choices.get(random.below(choices.size())),
+                    random.chance(0.15) ? Response.THROW : choices.get(random.below(choices.size())));
+        }
+
+        boolean accepts(int id, Version version) {
+            return Math.floorMod(SeededRandom.mix(version.hash() - id), 100) < acceptedPercent;
+        }
+    }
 
     /** A command of the entity. */
     sealed interface Command extends KryoSerializable {
 
         /**
-         * Appends an event.
+         * Appends an event, if its rule accepts the current version.
          *
          * @param id unique in the run; ascends in the order of sending
          * @param deadlineMillis the time of a timer to set; 0 for none
          */
-        record Append(int id, long deadlineMillis, ActorRef<Version> replyTo) implements Command {}
+        record Append(int id, long deadlineMillis, Rule rule, ActorRef<Version> replyTo) implements Command {}
 
         /** Reads the version. */
         record Read(ActorRef<Version> replyTo) implements Command {}
@@ -108,13 +150,28 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
     protected CommandHandler<Command, Event, State> commandHandler() {
         return (state, command) -> {
             if (command instanceof Command.Append append) {
-                return Effect()
-                        .persist(new Event.Appended(append.id(), state.version(), append.deadlineMillis()))
-                        .thenReply(append.replyTo(), State::version);
+                return onAppend(state.version(), append);
             } else if (command instanceof Command.Read read) {
                 return Effect().reply(read.replyTo(), state.version());
             }
             return Effect().persist(new Event.Expired(((Command.Expire) command).id(), state.version()));
+        };
+    }
+
+    private Effect<Event, State> onAppend(Version version, Command.Append append) {
+        boolean isAccepted = append.rule().accepts(append.id(), version);
+        Effect<Event, State> effect = isAccepted
+                ? Effect().persist(new Event.Appended(append.id(), version, append.deadlineMillis()))
+                : Effect().none();
+        Runnable sideEffect = () -> {}; // CommandInvariants observes when it runs.
+        return switch (isAccepted ? append.rule().ifAccepted() : append.rule().ifRefused()) {
+            case REPLY -> effect.thenReply(append.replyTo(), State::version);
+            case RUN_THEN_REPLY -> effect.thenRun(sideEffect).thenReply(append.replyTo(), State::version);
+            case REPLY_THEN_RUN ->
+                effect.thenReply(append.replyTo(), State::version).thenRun(sideEffect);
+            case THROW -> throw new IllegalStateException(REFUSAL);
+            case RUN -> effect.thenRun(sideEffect);
+            case NOTHING -> effect;
         };
     }
 

@@ -28,6 +28,7 @@ import org.uitto.node.Members;
 import org.uitto.node.NodeHub;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
@@ -100,7 +101,7 @@ final class SimulatedReplica {
                         1 << 16,
                         1 << 16,
                         cluster.setup().snapshotAfterBytes(),
-                        Duration.ofHours(1),
+                        cluster.setup().sessionExpiry(),
                         1_000),
                 node -> contacts.addressOf(node).map(ReplicaAddress::toString),
                 contacts::all,
@@ -113,7 +114,21 @@ final class SimulatedReplica {
                 () -> contacts.isLeftOut(self),
                 removal::isStateless);
         this.ref = process.spawn(
-                Behaviors.intercept(StateChecker::new, Replica.create(setup, behavior)), "replica-" + incarnation);
+                Behaviors.intercept(StateChecker::new, Replica.create(setup, observed(behavior))),
+                "replica-" + incarnation);
+    }
+
+    private <C, E, S> ReplicatedBehavior<C, E, S> observed(ReplicatedBehavior<C, E, S> behavior) {
+        return new InterceptedBehavior<>(
+                behavior,
+                (state, command, handler) -> cluster.invariants()
+                        .commands()
+                        .handle(
+                                group.number(),
+                                group.raft(),
+                                process.id(),
+                                command,
+                                () -> handler.apply(state, command)));
     }
 
     String address() {

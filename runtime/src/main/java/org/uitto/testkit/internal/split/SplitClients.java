@@ -5,17 +5,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.Split;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.invariants.CommandInvariants.Result;
 import org.uitto.testkit.internal.split.HashChain.Command;
+import org.uitto.testkit.internal.split.HashChain.Rule;
 import org.uitto.testkit.internal.split.HashChain.Version;
 
 /**
@@ -50,6 +54,9 @@ final class SplitClients {
     /** The process of each request that has no outcome yet. */
     private final List<EntityProcess> waiting = new ArrayList<>();
 
+    /** For each tell without an outcome, the action that sends an ask behind it. The ask's reply completes the tell. */
+    private final Map<Integer, Runnable> openTells = new TreeMap<>();
+
     private boolean isRunning;
     private boolean mustSucceed;
     private int requestCount;
@@ -72,7 +79,7 @@ final class SplitClients {
         return requestCount;
     }
 
-    /** Returns whether every request has an outcome, except those of crashed processes. */
+    /** Returns whether every request has an outcome, except tells and those of crashed processes. */
     boolean isIdle() {
         return waiting.stream().noneMatch(sender -> sender.process().isAlive());
     }
@@ -111,6 +118,7 @@ final class SplitClients {
                     append(sender, pick(entityIds));
                 }));
         on(idleClient, this::count);
+        openTells.values().forEach(Runnable::run);
     }
 
     private void background(int burstsLeft) {
@@ -130,7 +138,7 @@ final class SplitClients {
                 ? idleClient
                 : pick(random.chance(0.6) ? nodes.subList(nodes.size() - 2, nodes.size()) : nodes);
         on(node, sender -> {
-            for (long left = random.between(1, 3); left > 0; left--) {
+            for (long left = random.between(1, 4); left > 0; left--) {
                 request(sender, random.chance(0.6) ? movingEntity() : pick(entityIds));
             }
         });
@@ -160,23 +168,45 @@ final class SplitClients {
             case 4 -> read(sender, id, Consistency.local(), 0);
             case 5, 6 -> readWithToken(sender, id);
             case 7 -> count(sender);
-            default -> append(sender, id);
+            default -> {
+                boolean isTell = random.chance(0.5);
+                append(sender, id, Rule.drawn(random, isTell), isTell);
+            }
         }
     }
 
     private void append(EntityProcess sender, String entityId) {
-        int id = histories.onSend(sender.process().toString(), entityId);
+        append(sender, entityId, Rule.ALWAYS, false);
+    }
+
+    private void append(EntityProcess sender, String entityId, Rule rule, boolean isTell) {
+        int id = histories.onSend(sender.process().toString(), entityId, rule);
         long deadline = random.chance(0.2) ? sender.process().millis() + random.between(1, 2_000) : 0;
         long sentNanos = world.nowNanos();
         boolean isTimed = isRunning && mustSucceed;
-        CompletionStage<Version> reply =
-                sender.entities().ask(entityId, replyTo -> new Command.Append(id, deadline, replyTo), TIMEOUT);
-        reply.whenComplete((version, failure) -> {
+        CompletionStage<Result> outcome = cluster.invariants()
+                .commands()
+                .send(
+                        sender.process().id(),
+                        sender.entities().ref(),
+                        isTell,
+                        replyTo -> new ShardingEnvelope<>(
+                                entityId, new Command.Append(id, deadline, rule, replyTo.narrow())));
+        if (isTell) {
+            openTells.put(id, () -> sender.process().execute(() -> append(sender, entityId)));
+        }
+        outcome.whenComplete((result, failure) -> {
+            openTells.remove(id);
             if (failure instanceof ReplicationException known && known.isWithoutEffect()) {
                 histories.onRefused(id, failure);
             }
         });
-        await(sender, reply, version -> {
+        check(sender, outcome, !isTell, result -> {
+            if (result.reply().isEmpty()) {
+                histories.onNoReply(id);
+                return;
+            }
+            Version version = (Version) result.reply().get();
             histories.onReply(id, version);
             acknowledgedTo(sender).merge(entityId, version.count(), Math::max);
             Duration pause = Duration.ofNanos(world.nowNanos() - sentNanos);
@@ -223,18 +253,27 @@ final class SplitClients {
                         histories.entityCount()));
     }
 
-    /** Checks the outcome of a request. Faults may make it fail for lack of a leader, but nothing may reject or lose it. */
     private <T> void await(EntityProcess sender, CompletionStage<T> request, Consumer<T> onReply) {
+        check(sender, request, true, onReply);
+    }
+
+    /** Checks the outcome of a request. Faults may make it fail for lack of a leader, but only its handler may reject it. */
+    private <T> void check(EntityProcess sender, CompletionStage<T> request, boolean isAwaited, Consumer<T> onReply) {
         requestCount++;
-        waiting.add(sender);
+        boolean mayFail = !mustSucceed;
+        if (isAwaited) {
+            waiting.add(sender);
+        }
         request.handle((reply, failure) -> {
-                    waiting.remove(sender);
+                    if (isAwaited) {
+                        waiting.remove(sender);
+                    }
                     if (failure == null) {
                         onReply.accept(reply);
-                    } else {
+                    } else if (!String.valueOf(failure.getMessage()).contains(HashChain.REFUSAL)) {
                         boolean isUnavailable = failure instanceof ReplicationException.NotLeader
                                 || failure instanceof ReplicationException.UnknownOutcome;
-                        violations.require(isUnavailable && !mustSucceed, "A request failed", sender.name(), failure);
+                        violations.require(isUnavailable && mayFail, "A request failed", sender.name(), failure);
                     }
                     return true;
                 })

@@ -17,6 +17,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.invariants.CommandInvariants;
 import org.uitto.testkit.internal.split.HashChain.State;
 
 /**
@@ -29,6 +30,7 @@ final class SplitInvariants {
     private final ActorSystem<?> system;
     private final Violations violations;
     private final EntityHistories histories;
+    private final CommandInvariants commands;
     private final int initialGroups;
 
     /** By number. */
@@ -43,6 +45,8 @@ final class SplitInvariants {
         this.system = system;
         this.violations = new Violations(world);
         this.histories = new EntityHistories(violations, setup);
+        this.commands = new CommandInvariants(
+                world, system, setup.machines(), setup.proxy().giveUpAfter(), SplitClients.TIMEOUT);
         this.initialGroups = setup.groups();
         for (EntityGroup initial : layout().groups(HashChain.KEY)) {
             CommittedGroup group = addGroup(setup.members());
@@ -60,6 +64,10 @@ final class SplitInvariants {
 
     EntityHistories histories() {
         return histories;
+    }
+
+    CommandInvariants commands() {
+        return commands;
     }
 
     Violations violations() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.SeededRandom;
@@ -18,6 +19,7 @@ import org.uitto.testkit.SeededRandom;
  * @param adminTimeout the timeout of status requests; a short one lets a split advance while a node is down
  * @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested
  * @param comparesStates whether the replicas compare their states
+ * @param version the protocol version that the initial groups are upgraded to
  * @param hasFaults false for a run in which every request must succeed in time
  */
 record SplitSetup(
@@ -32,6 +34,8 @@ record SplitSetup(
         Duration adminTimeout,
         long snapshotAfterBytes,
         boolean comparesStates,
+        int version,
+        Duration sessionExpiry,
         boolean hasFaults) {
 
     /** Draws a setup. The timeouts are close to those of reference.conf, because the split's own timeouts are chosen for them. */
@@ -56,7 +60,7 @@ record SplitSetup(
                 random.chance(0.3) ? 2 : 64,
                 1 << 16,
                 1 << 16,
-                hasFaults && random.chance(0.75) ? 1 : 2,
+                (int) random.between(1, 3),
                 Duration.ofMillis(100),
                 Duration.ofMillis(200),
                 Duration.ofSeconds(1),
@@ -75,12 +79,9 @@ record SplitSetup(
                 Duration.ofMillis(random.chance(0.5) ? 2_000 : 100),
                 random.chance(0.5) ? random.between(1_000, 6_000) : Long.MAX_VALUE,
                 random.chance(0.2),
+                random.chance(0.5) ? ProtocolVersion.THIRD : ProtocolVersion.PRESENT,
+                hasFaults && random.chance(0.15) ? Duration.ofMillis(random.between(500, 5_000)) : Duration.ofHours(1),
                 hasFaults);
-    }
-
-    /** Returns whether commands must stay in order. Even without a split, a proxy's second batch in flight overtakes a lost first one. */
-    boolean keepsOrder() {
-        return !hasFaults || proxy.maxBatchesInFlight() == 1;
     }
 
     private static List<NodeId> nodes(String prefix, int count) {

@@ -14,7 +14,6 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Split;
 import org.uitto.log.Configuration;
 import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.testkit.Coverage;
@@ -116,12 +115,12 @@ public final class SplitSimulation {
         } while (!condition.getAsBoolean());
     }
 
-    /** Asks the groups for the protocol version that splits need, and returns whether all have it. */
+    /** Asks the groups for the protocol version of the run, and returns whether all have it. */
     private boolean upgrade() {
         List<CommittedGroup> old = invariants.groups().stream()
-                .filter(group -> group.raft().committedConfiguration().version() < ProtocolVersion.THIRD)
+                .filter(group -> group.raft().committedConfiguration().version() < setup.version())
                 .toList();
-        MembershipChange change = MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD);
+        MembershipChange change = MembershipChange.NONE.agreeingOn(setup.version());
         old.forEach(group -> cluster.leaderOf(group)
                 .ifPresent(leader -> cluster.<MembershipOutcome>tell(
                         leader, group, replyTo -> new ReplicaInput.ChangeMembers(change, replyTo))));

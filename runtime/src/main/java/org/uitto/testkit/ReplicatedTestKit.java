@@ -31,7 +31,8 @@ import org.uitto.testkit.KitSettings.HandlerChecks;
  * }</pre>
  *
  * <p>Each seed is one run. Clients send commands while faults are injected; then all faults are healed, the replicas
- * must converge, every client must get a reply, and the history of all commands must be linearizable. Every handler
+ * must converge, every client must get a reply, and the history of all commands must be linearizable.
+ * Commands must keep their order, run at most once, and not be lost silently. Every handler
  * call is checked too: it must not mutate a state, must be deterministic for an event, and must have no side effects
  * before the commit. A failing run is shrunk, and reported as a {@link TestKitFailure} with the cause and a sequence
  * diagram.
@@ -121,7 +122,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
         return with(settings.withClientCount(count));
     }
 
-    /** Sets the generator of the clients' commands. Each client sends 20 per run, one at a time. */
+    /** Sets the generator of the clients' commands. Each client sends 20 per run; most mix tells and asks, several at a time. */
     public ReplicatedTestKit<Command, Event, State> commands(CommandGenerator<Command> generator) {
         return commands(20, generator);
     }

@@ -15,7 +15,6 @@ import org.uitto.replicated.internal.protocol.ReplyTargets;
 public final class UndeliveredCommands implements Extension {
 
     private static final Id ID = new Id();
-    private static final Logger LOG = LoggerFactory.getLogger(UndeliveredCommands.class);
     private static final long LOG_INTERVAL_SECONDS = 10;
 
     /** Reports the failed commands of one recipient. */
@@ -24,6 +23,7 @@ public final class UndeliveredCommands implements Extension {
     }
 
     private final ActorSystem<?> system;
+    private Logger log = LoggerFactory.getLogger(UndeliveredCommands.class);
     private long count;
     private long loggedCount;
     private long nextLogUptimeSeconds;
@@ -35,6 +35,11 @@ public final class UndeliveredCommands implements Extension {
 
     public static UndeliveredCommands get(ActorSystem<?> system) {
         return ID.apply(system);
+    }
+
+    /** Replaces the logger, which a simulation mutes. */
+    public synchronized void logTo(Logger other) {
+        log = other;
     }
 
     /** Returns the reporter for {@code recipient}, which represents the replicated actor or entity type {@code name}. */
@@ -51,7 +56,7 @@ public final class UndeliveredCommands implements Extension {
         if (system.uptime() >= nextLogUptimeSeconds) {
             nextLogUptimeSeconds = system.uptime() + LOG_INTERVAL_SECONDS;
             loggedCount = count;
-            LOG.warn(
+            log.warn(
                     "Command {} for {} {}, and is published as a dead letter: {}. Use ask to handle such failures."
                             + " Undelivered commands so far: {}; one is logged every {} s at most.",
                     ReplyTargets.unwrap(command).getClass().getName(),
@@ -67,7 +72,7 @@ public final class UndeliveredCommands implements Extension {
     synchronized void logTotal() {
         if (count > loggedCount) {
             loggedCount = count;
-            LOG.warn("Actor system {} has published {} undelivered commands as dead letters", system.name(), count);
+            log.warn("Actor system {} has published {} undelivered commands as dead letters", system.name(), count);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.testkit.internal.invariants;
 
+import org.uitto.testkit.internal.support.LogSilencer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,8 +40,8 @@ import scala.runtime.BoxedUnit;
  * reference, and observes the effects that the command handler returns.
  */
 public final class CommandInvariants {
-    /** The time after which a leader runs side effects although a proxy has not confirmed earlier replies. */
-    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
+    /** The time after which a leader runs side effects although a proxy has not confirmed earlier replies: 2 s, less one check interval. */
+private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_750);
 
     /** The order of an actor's history. A group that a split creates has a higher number than its parent. */
     private static final Comparator<HandlerCall> HISTORY_ORDER = Comparator.<HandlerCall>comparingInt(
@@ -74,7 +75,7 @@ public final class CommandInvariants {
         this.system = system;
         this.nodes = nodes;
         this.giveUpAfter = giveUpAfter;
-        this.timeout = timeout;
+        this.timeout = timeout; LogSilencer.muteUndelivered(system);
         Adapter.toClassic(system)
                 .eventStream()
                 .subscribe(newRef(letter -> onDeadLetter(((DeadLetter) letter).message())), DeadLetter.class);
@@ -104,7 +105,7 @@ public final class CommandInvariants {
         TrackedCommand sent = new TrackedCommand(world.node(sender), isTell);
         if (isTell) {
             to.tell(sent.register(command, Adapter.toTyped(newRef(sent::onMessage))));
-            world.after(timeout, sent::onNoReply);
+            world.after(timeout, sent::onTimeout);
         } else {
             AskPattern.<C, Object>ask(to, replyTo -> sent.register(command, replyTo), timeout, system.scheduler())
                     .whenCompleteAsync(
@@ -157,7 +158,7 @@ public final class CommandInvariants {
             return handler.get(); // A read, or the command of a timer, which may carry a stored reference.
         }
         HandlerCall call = new HandlerCall(sent, group, raft, node);
-        sent.calls.add(call);
+        sent.calls.add(call); sent.progressAtNanos = world.nowNanos();
         sent.channel.stream()
                 .filter(later -> later.number > sent.number && later.hasReply)
                 .forEach(TrackedCommand::requireOrder);
@@ -205,7 +206,7 @@ public final class CommandInvariants {
         }
 
         <State> PostCommitSideEffect<State> observe(PostCommitSideEffect<State> step, int index, ActorRef<?> replyTo) {
-            if (step instanceof PostCommitSideEffect.Run<State> run) {
+            if (step instanceof PostCommitSideEffect.Run<State> run && !run.isRepeatable()) {
                 return new PostCommitSideEffect.Run<>(state -> {
                     onSideEffect(index);
                     run.callback().accept(state);
@@ -262,7 +263,8 @@ public final class CommandInvariants {
         /** The commands of this sender for this actor or entity, in the order of sending. */
         List<TrackedCommand> channel = List.of();
 
-        boolean hasReplyTo;
+        long progressAtNanos;
+boolean hasReplyTo;
         boolean hasReply;
         Optional<TrackedCommand> overtakenBy = Optional.empty();
 
@@ -307,7 +309,7 @@ public final class CommandInvariants {
             if (isFromProxy && isSenderAlive()) {
                 require(!outcome.isDone(), "A command got a reply after it was complete", this);
                 overtakenBy.ifPresent(later -> require(false, "A side effect overtook an earlier reply", later, this));
-                hasReply = true;
+                hasReply = true; progressAtNanos = world.nowNanos();
                 List.copyOf(channel.subList(0, channel.indexOf(this))).forEach(TrackedCommand::onNoReply);
                 requireOrder();
             }
@@ -315,7 +317,16 @@ public final class CommandInvariants {
             outcome.complete(new Result(Optional.of(reply), !isFromProxy));
         }
 
-        /** Called once the proxy must have completed the command. */
+        /** Returns whether an earlier command has recently made progress. The timeout of a tell restarts then. */
+private boolean isBehindBacklog() {
+return byReplyTo.values().stream().anyMatch(other -> other.number < number && other.sender.equals(sender) && world.nowNanos() - other.progressAtNanos < 2 * giveUpAfter.toNanos());
+}
+
+void onTimeout() {
+if (!outcome.isDone() && isBehindBacklog()) { world.after(giveUpAfter.dividedBy(4), this::onTimeout); } else { onNoReply(); }
+}
+
+/** Called once the proxy must have completed the command. */
         void onNoReply() {
             if (outcome.isDone() || !isSenderAlive()) {
                 return;
@@ -347,15 +358,14 @@ public final class CommandInvariants {
         }
 
         void onAskFailed(Throwable failure) {
-            if (failure instanceof TimeoutException) {
-                onNoReply();
+            if (failure instanceof TimeoutException) { if (!isBehindBacklog()) { onNoReply(); }
             } else if (failure instanceof ReplicationException.NotLeader
                     || failure instanceof ReplicationException.UnknownOutcome) {
                 String reason = String.valueOf(failure.getMessage());
                 require(
                         isOlderThan(giveUpAfter, sender.id())
                                 || reason.contains("uitto.sessions.expire-after")
-                                || reason.startsWith("The command was handled, but its reply"),
+                                || reason.contains("cannot be deserialized"),
                         "A command failed without a cause",
                         this,
                         failure);

@@ -1,5 +1,7 @@
 package org.uitto.testkit.internal.support;
 
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.replicated.internal.proxy.UndeliveredCommands;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.internal.ActorContextImpl;
 import org.apache.pekko.actor.typed.internal.ActorContextImpl.LoggingContext;
@@ -35,6 +37,13 @@ public final class LogSilencer {
             mute(context);
             return behavior;
         });
+    }
+
+    /** Mutes the warnings about failed tells. */
+    public static void muteUndelivered(ActorSystem<?> system) {
+        if (!IS_LOGGING_ENABLED) {
+            UndeliveredCommands.get(system).logTo(NOPLogger.NOP_LOGGER);
+        }
     }
 
     /** Mutes the actor's logger. */

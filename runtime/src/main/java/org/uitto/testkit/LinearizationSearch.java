@@ -3,7 +3,6 @@ package org.uitto.testkit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +35,7 @@ final class LinearizationSearch<S, I, R> {
 
     /** For each operation, the completed one that must precede it because of its client's order; -1 if there is none. */
     private final int[] predecessor;
-    /** For each operation, the completed one that must follow it; -1 if there is none. */
+    /** For each operation, the next one of its client; -1 if there is none, or if the order is free. */
     private final int[] successor;
 
     private final BitSet done = new BitSet();
@@ -73,10 +72,12 @@ final class LinearizationSearch<S, I, R> {
         this.completedCount = (int)
                 operations.stream().filter(operation -> !isUnknown(operation)).count();
         this.previousEquivalent = findEquivalents();
-        List<Operation<I, R>> ordered = new ArrayList<>(keepsClientOrder ? unordered : List.of());
-        this.predecessor = findPreviousOfClient(ordered);
-        Collections.reverse(ordered);
-        this.successor = findPreviousOfClient(ordered);
+        this.predecessor = new int[operations.size()];
+        Arrays.fill(predecessor, -1);
+        this.successor = predecessor.clone();
+        if (keepsClientOrder) {
+            linkByClient(unordered);
+        }
         this.state = model.initial();
     }
 
@@ -114,8 +115,7 @@ final class LinearizationSearch<S, I, R> {
     }
 
     private boolean tryNext(int number) {
-        if ((predecessor[number] >= 0 && !done.get(predecessor[number]))
-                || (successor[number] >= 0 && done.get(successor[number]))) {
+        if (!isInClientOrder(number)) {
             return false;
         }
         Operation<I, R> operation = operations.get(number);
@@ -198,21 +198,28 @@ final class LinearizationSearch<S, I, R> {
                 .toList();
     }
 
-    /** Returns for each operation the completed one of its client that is last before it in {@code ordered}, or -1. */
-    private int[] findPreviousOfClient(List<Operation<I, R>> ordered) {
+    private void linkByClient(List<Operation<I, R>> history) {
         IdentityHashMap<Operation<I, R>, Integer> numbers = new IdentityHashMap<>();
-        IntStream.range(0, ordered.size()).forEach(number -> numbers.put(operations.get(number), number));
-        int[] previous = new int[operations.size()];
-        Arrays.fill(previous, -1);
+        IntStream.range(0, history.size()).forEach(number -> numbers.put(operations.get(number), number));
         Map<String, Integer> last = new HashMap<>();
-        for (Operation<I, R> operation : ordered) {
+        for (Operation<I, R> operation : history) {
             int number = Objects.requireNonNull(numbers.get(operation));
-            previous[number] = last.getOrDefault(operation.client(), -1);
-            if (!isUnknown(operation)) {
-                last.put(operation.client(), number);
+            Integer previous = last.put(operation.client(), number);
+            if (previous != null) {
+                successor[previous] = number;
+                predecessor[number] = previous < completedCount ? previous : predecessor[previous];
             }
+            previousEquivalent[number] = -1; // Equal inputs at different places are not interchangeable.
         }
-        return previous;
+    }
+
+    /** Returns whether its client's earlier completed operations are done, and none of the later ones. */
+    private boolean isInClientOrder(int number) {
+        int later = successor[number];
+        while (later >= completedCount && !done.get(later)) {
+            later = successor[later];
+        }
+        return (later < 0 || !done.get(later)) && (predecessor[number] < 0 || done.get(predecessor[number]));
     }
 
     private int[] findEquivalents() {

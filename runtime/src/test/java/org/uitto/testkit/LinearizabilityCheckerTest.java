@@ -51,6 +51,20 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    void overlappingOperationsOfAClientMustKeepTheirOrder() {
+        Operation<RegisterModel.Input, String> get =
+                new Operation<>("c", new RegisterModel.Get("k"), 0, 9, Outcome.OK, "v");
+        for (Outcome outcome : List.of(Outcome.OK, Outcome.UNKNOWN)) {
+            Operation<RegisterModel.Input, String> put = new Operation<>(
+                    "c", new RegisterModel.Put("k", "v"), 0, 9, outcome, outcome == Outcome.OK ? "v" : null);
+
+            assertTrue(REGISTERS.check(List.of(get, put)).isLinearizable());
+            assertTrue(REGISTERS.checkInClientOrder(List.of(put, get)).isLinearizable());
+            assertInstanceOf(LinearizabilityVerdict.Violation.class, REGISTERS.checkInClientOrder(List.of(get, put)));
+        }
+    }
+
+    @Test
     void findsOnePlantedFaultInACounter() {
         for (int seed = 0; seed < 300; seed++) {
             SeededRandom random = new SeededRandom(seed);

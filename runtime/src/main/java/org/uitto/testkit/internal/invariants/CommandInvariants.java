@@ -1,6 +1,5 @@
 package org.uitto.testkit.internal.invariants;
 
-import org.uitto.testkit.internal.support.LogSilencer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,6 +30,7 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.testkit.SimulatedNode;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.support.LogSilencer;
 import org.uitto.testkit.internal.support.ValueFormatter;
 import scala.runtime.BoxedUnit;
 
@@ -41,7 +41,7 @@ import scala.runtime.BoxedUnit;
  */
 public final class CommandInvariants {
     /** The time after which a leader runs side effects although a proxy has not confirmed earlier replies: 2 s, less one check interval. */
-private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_750);
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_750);
 
     /** The order of an actor's history. A group that a split creates has a higher number than its parent. */
     private static final Comparator<HandlerCall> HISTORY_ORDER = Comparator.<HandlerCall>comparingInt(
@@ -75,7 +75,8 @@ private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_750);
         this.system = system;
         this.nodes = nodes;
         this.giveUpAfter = giveUpAfter;
-        this.timeout = timeout; LogSilencer.muteUndelivered(system);
+        this.timeout = timeout;
+        LogSilencer.muteUndelivered(system);
         Adapter.toClassic(system)
                 .eventStream()
                 .subscribe(newRef(letter -> onDeadLetter(((DeadLetter) letter).message())), DeadLetter.class);
@@ -158,7 +159,8 @@ private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_750);
             return handler.get(); // A read, or the command of a timer, which may carry a stored reference.
         }
         HandlerCall call = new HandlerCall(sent, group, raft, node);
-        sent.calls.add(call); sent.progressAtNanos = world.nowNanos();
+        sent.calls.add(call);
+        sent.progressAtNanos = world.nowNanos();
         sent.channel.stream()
                 .filter(later -> later.number > sent.number && later.hasReply)
                 .forEach(TrackedCommand::requireOrder);
@@ -175,6 +177,14 @@ private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_750);
             steps.add(call.observe(step, steps.size(), replyTo.orElseThrow()));
         }
         return Inside.effect(Inside.events(effect), steps);
+    }
+
+    /** Returns false if the command with this reply-to reference is known to have produced no events so far. */
+    public boolean mayHavePersisted(ActorRef<?> replyTo) {
+        TrackedCommand sent = byReplyTo.get(replyTo);
+        return sent == null
+                || !sent.hasReplyTo
+                || sent.calls.stream().anyMatch(call -> call.persists && call.raft.hasCommittedEntryOf(call.term));
     }
 
     private void require(boolean holds, String violation, Object... details) {
@@ -264,7 +274,7 @@ private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_750);
         List<TrackedCommand> channel = List.of();
 
         long progressAtNanos;
-boolean hasReplyTo;
+        boolean hasReplyTo;
         boolean hasReply;
         Optional<TrackedCommand> overtakenBy = Optional.empty();
 
@@ -309,7 +319,8 @@ boolean hasReplyTo;
             if (isFromProxy && isSenderAlive()) {
                 require(!outcome.isDone(), "A command got a reply after it was complete", this);
                 overtakenBy.ifPresent(later -> require(false, "A side effect overtook an earlier reply", later, this));
-                hasReply = true; progressAtNanos = world.nowNanos();
+                hasReply = true;
+                progressAtNanos = world.nowNanos();
                 List.copyOf(channel.subList(0, channel.indexOf(this))).forEach(TrackedCommand::onNoReply);
                 requireOrder();
             }
@@ -318,15 +329,22 @@ boolean hasReplyTo;
         }
 
         /** Returns whether an earlier command has recently made progress. The timeout of a tell restarts then. */
-private boolean isBehindBacklog() {
-return byReplyTo.values().stream().anyMatch(other -> other.number < number && other.sender.equals(sender) && world.nowNanos() - other.progressAtNanos < 2 * giveUpAfter.toNanos());
-}
+        private boolean isBehindBacklog() {
+            return byReplyTo.values().stream()
+                    .anyMatch(other -> other.number < number
+                            && other.sender.equals(sender)
+                            && world.nowNanos() - other.progressAtNanos < 2 * giveUpAfter.toNanos());
+        }
 
-void onTimeout() {
-if (!outcome.isDone() && isBehindBacklog()) { world.after(giveUpAfter.dividedBy(4), this::onTimeout); } else { onNoReply(); }
-}
+        void onTimeout() {
+            if (!outcome.isDone() && isBehindBacklog()) {
+                world.after(giveUpAfter.dividedBy(4), this::onTimeout);
+            } else {
+                onNoReply();
+            }
+        }
 
-/** Called once the proxy must have completed the command. */
+        /** Called once the proxy must have completed the command. */
         void onNoReply() {
             if (outcome.isDone() || !isSenderAlive()) {
                 return;
@@ -358,7 +376,8 @@ if (!outcome.isDone() && isBehindBacklog()) { world.after(giveUpAfter.dividedBy(
         }
 
         void onAskFailed(Throwable failure) {
-            if (failure instanceof TimeoutException) { if (!isBehindBacklog()) { onNoReply(); }
+            if (failure instanceof TimeoutException) {
+                onNoReply();
             } else if (failure instanceof ReplicationException.NotLeader
                     || failure instanceof ReplicationException.UnknownOutcome) {
                 String reason = String.valueOf(failure.getMessage());

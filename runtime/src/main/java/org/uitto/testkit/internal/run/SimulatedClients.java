@@ -203,9 +203,16 @@ final class SimulatedClients<Command> {
                 .toList();
     }
 
-    /** Returns the history so far, in the order of sending. */
+    /** Returns the history so far, in the order of sending. Unknown outcomes without events are omitted, to shorten the search. */
     List<Operation<SentCommand<Command>, Reply>> operations() {
-        return history;
+        return history.stream()
+                .filter(sent -> sent.outcome() != Operation.Outcome.UNKNOWN
+                        || invariants.mayHavePersisted(sent.input().replyTo()))
+                .toList();
+    }
+
+    int sentCount() {
+        return history.size();
     }
 
     int repliedCount() {

@@ -182,7 +182,7 @@ final class TestKitRun<Command, Event, State> {
         outcome.finding().ifPresent(finding -> {
             throw new SimulationFailure(world, finding);
         });
-        int operationCount = clients.operations().size();
+        int operationCount = clients.sentCount();
         return RaftRun.report(cluster, counts(), operationCount, outcome.isUndecided(), coverage);
     }
 

@@ -273,7 +273,14 @@ final class SplitClients {
                     } else if (!String.valueOf(failure.getMessage()).contains(HashChain.REFUSAL)) {
                         boolean isUnavailable = failure instanceof ReplicationException.NotLeader
                                 || failure instanceof ReplicationException.UnknownOutcome;
-                        violations.require(isUnavailable && mayFail, "A request failed", sender.name(), failure);
+                        boolean hasSessionExpired =
+                                cluster.setup().sessionExpiry().compareTo(TIMEOUT) < 0
+                                        && String.valueOf(failure.getMessage()).contains("uitto.sessions.expire-after");
+                        violations.require(
+                                (isUnavailable && mayFail) || hasSessionExpired,
+                                "A request failed",
+                                sender.name(),
+                                failure);
                     }
                     return true;
                 })

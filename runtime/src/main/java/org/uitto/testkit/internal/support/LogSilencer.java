@@ -1,7 +1,6 @@
 package org.uitto.testkit.internal.support;
 
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.replicated.internal.proxy.UndeliveredCommands;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.internal.ActorContextImpl;
 import org.apache.pekko.actor.typed.internal.ActorContextImpl.LoggingContext;
@@ -9,6 +8,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
+import org.uitto.replicated.internal.proxy.UndeliveredCommands;
 import org.uitto.role.internal.RoleObserver;
 
 /**

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -34,19 +35,39 @@ public final class DeliveryTracker {
         private long requested;
         private long delivered;
         private int silentChecks;
+        private long received;
+
+        /** The first position that has arrived since each check of the current silence, by the number of that check. */
+        private final TreeMap<Long, Long> arrivals = new TreeMap<>();
 
         /** Asks for a confirmation up to {@link #sent}. */
         abstract void request(boolean holdsEffects);
 
         /** Returns whether the message at {@code position} has been delivered. If not, {@link #sendRequests} asks for it. */
         boolean hasDelivered(long position) {
-            if (position <= delivered || silentChecks >= CHECKS_UNTIL_UNREACHABLE) {
+            if (position <= delivered || (silentChecks >= CHECKS_UNTIL_UNREACHABLE && !isRecent(position))) {
                 return true;
             }
             if (position > requested) {
                 awaited.add(this);
             }
             return false;
+        }
+
+        /** A command that arrives during a silence gets the full wait, because the connection may have just recovered. */
+        private boolean isRecent(long position) {
+            Map.Entry<Long, Long> oldest = arrivals.higherEntry(checkCount - CHECKS_UNTIL_UNREACHABLE);
+            return oldest != null && position >= oldest.getValue();
+        }
+
+        void onReceived(long last) {
+            received = Math.max(received, sent);
+            if (last > received && silentChecks > 0) {
+                arrivals.headMap(checkCount - CHECKS_UNTIL_UNREACHABLE).clear();
+                arrivals.putIfAbsent(checkCount, received + 1); // Includes any batch that this one has overtaken.
+                silentChecks = Math.min(silentChecks, CHECKS_UNTIL_UNREACHABLE);
+            }
+            received = Math.max(received, last);
         }
 
         /** Returns whether there is nothing to wait for any more. */
@@ -115,6 +136,7 @@ public final class DeliveryTracker {
 
     private final Set<Path> awaited = new LinkedHashSet<>();
     private boolean isCheckScheduled;
+    private long checkCount;
 
     DeliveryTracker(long term, ReplyBatcher replies, ActorContext<ReplicaInput> context) {
         this.term = term;
@@ -133,6 +155,14 @@ public final class DeliveryTracker {
         Path path = paths.computeIfAbsent(address, added -> new Direct(address));
         path.sent = Math.max(path.sent, stepCount);
         return path.hasDelivered(stepCount);
+    }
+
+    /** Records the arrival of a proxy's commands. */
+    void onBatch(ReplicaInput.CommandBatch batch) {
+        Path path = paths.get(batch.header().session());
+        if (path != null) {
+            path.onReceived(batch.header().firstNumber() + batch.payload().count() - 1);
+        }
     }
 
     /** Handles a proxy's acknowledgement. */
@@ -174,6 +204,7 @@ public final class DeliveryTracker {
             return;
         }
         isCheckScheduled = false;
+        checkCount++;
         paths.values().removeIf(Path::isSettled);
         for (Path path : paths.values()) {
             boolean holdsEffects = path.requested > path.delivered;

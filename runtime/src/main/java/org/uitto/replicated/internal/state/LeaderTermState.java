@@ -240,6 +240,7 @@ public final class LeaderTermState<Command, Event, State> {
         if (!isCleanupScheduled) {
             scheduleCleanup();
         }
+        deliveries.onBatch(batch);
         return deduplicator.admit(batch, timeMillis);
     }
 

@@ -328,7 +328,7 @@ public final class CommandInvariants {
             outcome.complete(new Result(Optional.of(reply), !isFromProxy));
         }
 
-        /** Returns whether an earlier command has recently made progress. The timeout of a tell restarts then. */
+        /** Returns whether an earlier command has recently made progress. Tells then wait longer, and so do later results. */
         private boolean isBehindBacklog() {
             return byReplyTo.values().stream()
                     .anyMatch(other -> other.number < number
@@ -376,7 +376,7 @@ public final class CommandInvariants {
         }
 
         void onAskFailed(Throwable failure) {
-            if (failure instanceof TimeoutException) {
+            if (failure instanceof TimeoutException && !isBehindBacklog()) {
                 onNoReply();
             } else if (failure instanceof ReplicationException.NotLeader
                     || failure instanceof ReplicationException.UnknownOutcome) {

@@ -1,25 +1,27 @@
 package org.uitto.testkit.internal.split;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.pattern.PromiseActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
+import org.uitto.testkit.ScriptedRun;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulationSearch;
 import org.uitto.testkit.TestKitReport;
@@ -56,7 +58,7 @@ class CommandOrderSimulationTest {
     }
 
     private static Command command(SeededRandom random, ActorRef<Object> replyTo) {
-        boolean isTell = !(Adapter.toClassic(replyTo) instanceof PromiseActorRef);
+        boolean isTell = !ReplyTargets.isAsk(replyTo);
         return new Command.Append(random.below(1_000_000), 0, HashChain.Rule.drawn(random, isTell), replyTo.narrow());
     }
 
@@ -84,34 +86,58 @@ class CommandOrderSimulationTest {
         search(entities(), 1 + QUICK_SEEDS, QUICK_SEEDS);
     }
 
-    @Test
-    void noCommandFailsWhenTheLeaderChanges() {
-        AtomicInteger sentCount = new AtomicInteger();
-
-        TestKitReport report = actor().faults(Faults.none())
+    /** Runs one client whose commands all have a reply. At one of its tells, it stops receiving from the leader, and {@code next} runs. */
+    private static TestKitReport afterLostReplies(BiConsumer<ScriptedRun<Command>, NodeId> next) {
+        NodeId client = new NodeId("c1");
+        AtomicInteger tellCount = new AtomicInteger();
+        return actor().faults(Faults.none())
                 .clients(1)
                 .commands(COMMANDS_EACH, (random, replyTo) -> {
-                    sentCount.incrementAndGet();
-                    Response response = random.chance(0.3) ? Response.REPLY_THEN_RUN : Response.REPLY;
+                    tellCount.addAndGet(ReplyTargets.isAsk(replyTo) ? 0 : 1);
+                    Response response = List.of(Response.REPLY, Response.RUN_THEN_REPLY, Response.REPLY_THEN_RUN)
+                            .get(random.below(3));
                     return new Command.Append(
-                            random.below(1_000_000), 0, new HashChain.Rule(50, response, response), replyTo.narrow());
+                            random.below(1_000_000), 0, new HashChain.Rule(20, response, response), replyTo.narrow());
                 })
                 .script(run -> {
                     NodeId leader = run.leader();
-                    int before = sentCount.get();
-                    run.await(
-                            "commands in flight",
-                            () -> sentCount.get() >= before + 4
-                                    || sentCount.get() % COMMANDS_EACH == COMMANDS_EACH - 2);
-                    run.runFor(Duration.ofNanos(500_000L * (before % 7)));
-                    List.<Consumer<NodeId>>of(run::crash, run::pause, run::isolate, node -> run.handOver())
-                            .get(before / COMMANDS_EACH % 4)
-                            .accept(leader);
+                    run.nodes().forEach(node -> run.slow(node, client, Duration.ofMillis(10)));
+                    run.runFor(Duration.ofMillis(700));
+                    int before = tellCount.get();
+                    for (int steps = 0; steps < 10_000 && tellCount.get() == before; steps++) {
+                        run.runFor(Duration.ofNanos(200_000));
+                    }
+                    run.cut(leader, client);
+                    run.runFor(Duration.ofMillis(30));
+                    next.accept(run, leader);
                 })
                 .seeds(1, QUICK_SEEDS)
                 .check(Models.sequential());
+    }
+
+    @Test
+    void noCommandFailsWhenTheLeaderChanges() {
+        AtomicInteger runCount = new AtomicInteger();
+
+        TestKitReport report = afterLostReplies(
+                (run, leader) -> List.<Consumer<NodeId>>of(run::crash, run::pause, run::isolate, node -> {
+                            run.heal();
+                            run.handOver();
+                        })
+                        .get(runCount.getAndIncrement() % 4)
+                        .accept(leader));
 
         assertEquals(QUICK_SEEDS * COMMANDS_EACH, report.answeredCount());
+    }
+
+    @Test
+    void repliesKeepTheirOrderWhenAClientBecomesReachableAgain() {
+        TestKitReport report = afterLostReplies((run, leader) -> {
+            run.runFor(Duration.ofMillis(2_400));
+            run.heal();
+        });
+
+        assertTrue(report.unknownCount() > 0, "No command was in flight during a cut");
     }
 
     @Tag("long")

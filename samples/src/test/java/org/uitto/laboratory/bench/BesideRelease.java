@@ -26,10 +26,10 @@ import org.uitto.laboratory.cluster.SampleActor;
  * profile {@code versus}.
  */
 final class BesideRelease {
-    private static final List<Integer> DEFAULT_IN_FLIGHT = List.of(1, 16, 256, 1024);
+    private static final List<String> DEFAULT_IN_FLIGHT = List.of("1", "16", "256", "1024");
     private static final Duration TURN = Duration.ofMillis(500);
 
-    /** @param cpuMicros CPU time of all four processes per write */
+    /** @param cpuMicros CPU time of all four processes per command */
     private record Turn(double perSecond, double cpuMicros) {}
 
     /** The processes of one version. */
@@ -64,7 +64,7 @@ final class BesideRelease {
             clientInput = new PrintWriter(client.outputWriter(UTF_8), true);
         }
 
-        Turn write(int inFlight) throws IOException {
+        Turn write(String inFlight) throws IOException {
             Duration before = cpuTime();
             clientInput.println(inFlight + " " + TURN.toMillis());
             long writes = Long.parseLong(client.inputReader(UTF_8).readLine());
@@ -87,12 +87,11 @@ final class BesideRelease {
 
     /**
      * Arguments: the older jar, the newer one, rounds to warm up, rounds to measure, and optionally the numbers of commands in
-     * flight. A round takes 1 s for each of these numbers.
+     * flight. A round takes 1 s for each of these numbers. With {@code 256:50}, 50 % of the 256 commands are reads.
      */
     public static void main(String[] arguments) throws Exception {
-        List<Integer> inFlight = arguments.length > 4
-                ? Stream.of(arguments).skip(4).map(Integer::valueOf).toList()
-                : DEFAULT_IN_FLIGHT;
+        List<String> inFlight =
+                arguments.length > 4 ? Stream.of(arguments).skip(4).toList() : DEFAULT_IN_FLIGHT;
         try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath());
                 Version newer = new Version(Path.of(arguments[1]).toAbsolutePath())) {
             List<List<Turn[]>> pairs = inFlight.stream()
@@ -110,7 +109,7 @@ final class BesideRelease {
                 }
             }
             System.out.println(
-                    "in flight | writes/s: older, newer, ratio (quartiles) | CPU time per write in us: older, newer, ratio (quartiles)");
+                    "in flight | commands/s: older, newer, ratio (quartiles) | CPU time per command in us: older, newer, ratio (quartiles)");
             IntStream.range(0, inFlight.size())
                     .forEach(level -> System.out.println(inFlight.get(level) + " | "
                             + compared(pairs.get(level), Turn::perSecond) + " | "

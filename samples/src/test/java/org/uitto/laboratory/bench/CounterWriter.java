@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -19,7 +20,8 @@ import org.uitto.samples.counter.Counter;
 
 /**
  * The client process of {@link BesideRelease}. It uses only the API of release 0.1, so it runs on the jar of any
- * version. For each input line "writes in flight, milliseconds" it prints the number of acknowledged writes.
+ * version. For each input line {@code IN_FLIGHT[:READ_PERCENT] MILLISECONDS} it prints the number of acknowledged
+ * commands.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Completions are counted by a latch.
 final class CounterWriter {
@@ -41,31 +43,38 @@ final class CounterWriter {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String[] words = line.split(" ", 2);
-            System.out.println(writer.write(Integer.parseInt(words[0]), Duration.ofMillis(Long.parseLong(words[1]))));
+            String[] load = words[0].split(":", 2);
+            int readPercent = load.length > 1 ? Integer.parseInt(load[1]) : 0;
+            System.out.println(
+                    writer.write(Integer.parseInt(load[0]), readPercent, Duration.ofMillis(Long.parseLong(words[1]))));
         }
         writer.system.terminate();
     }
 
-    private long write(int inFlight, Duration lasting) throws InterruptedException {
+    private long write(int inFlight, int readPercent, Duration lasting) throws InterruptedException {
         CountDownLatch over = new CountDownLatch(inFlight);
         long endNanos = System.nanoTime() + lasting.toNanos();
         for (int i = 0; i < inFlight; i++) {
-            next(endNanos, over);
+            next(readPercent, endNanos, over);
         }
         over.await();
         return acknowledged.sumThenReset();
     }
 
-    private void next(long endNanos, CountDownLatch over) {
+    private void next(int readPercent, long endNanos, CountDownLatch over) {
+        boolean isRead = ThreadLocalRandom.current().nextInt(100) < readPercent;
         AskPattern.<Counter.Command, Counter.Value>ask(
-                        counter, replyTo -> new Counter.Add(1, replyTo), TIMEOUT, system.scheduler())
+                        counter,
+                        replyTo -> isRead ? new Counter.Get(replyTo) : new Counter.Add(1, replyTo),
+                        TIMEOUT,
+                        system.scheduler())
                 .whenCompleteAsync(
                         (value, failure) -> {
                             if (System.nanoTime() - endNanos > 0) {
                                 over.countDown();
                             } else {
                                 acknowledged.add(value == null ? 0 : 1);
-                                next(endNanos, over);
+                                next(readPercent, endNanos, over);
                             }
                         },
                         system.executionContext());

@@ -44,7 +44,8 @@ class ChaosCommandTest {
         assertTrue(verdict.get("ok").asBoolean(), run.out());
         assertTrue(verdict.get("acknowledged").asInt() > 0, run.out());
         assertTrue(verdict.get("faults").size() > 0, run.out());
-        assertEquals(5, verdict.get("checks").size(), run.out());
+        assertEquals(6, verdict.get("checks").size(), run.out());
+        assertEquals("commands keep their order", verdict.at("/checks/5/name").asText(), run.out());
         List<String> lines = Files.readAllLines(history);
         assertTrue(lines.size() > 100, () -> lines.size() + " operations");
         for (String line : lines) {

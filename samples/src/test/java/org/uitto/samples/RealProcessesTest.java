@@ -298,7 +298,7 @@ class RealProcessesTest {
         assertEquals(0, run.exitCode(), run.out());
         Matcher verdict = Pattern.compile(
                         "verdict: ok acknowledged=(\\d+) unknown=(\\d+) counter=(\\d+) failovers=(\\d+)"
-                                + " failover-p50-ms=(\\d+) failover-max-ms=(\\d+)")
+                                + " failover-p50-ms=(\\d+) failover-max-ms=(\\d+) order-checked=[1-9]\\d*")
                 .matcher(run.lastLine());
         assertTrue(verdict.matches(), run.out());
         assertTrue(Long.parseLong(verdict.group(1)) > 0, run.out());

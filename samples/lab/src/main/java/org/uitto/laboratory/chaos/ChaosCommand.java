@@ -29,7 +29,8 @@ import picocli.CommandLine.TypeConversionException;
         description = {
             "Starts nodes in separate processes, runs clients against a keyed store and a counter, and injects"
                     + " faults in rounds generated from a seed. Ends with a verdict: the history of each key must be"
-                    + " linearizable, no acknowledged write may be lost, the counter must be exact, the replicas"
+                    + " linearizable, no acknowledged write may be lost, the counter must be exact, pipelined"
+                    + " commands must take effect in the order sent, the replicas"
                     + " must be identical, and the nodes must recover after each round.",
             "Network and disk faults need root, iproute2, iptables, gcc and e2fsprogs. Faults that this machine does not support are"
                     + " skipped, with a line that names what is missing."

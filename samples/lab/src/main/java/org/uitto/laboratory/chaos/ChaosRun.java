@@ -121,6 +121,7 @@ final class ChaosRun {
             clients.start();
         }
         load.start(plan.seed());
+        OrderWorkload pipelined = new OrderWorkload(load.system());
         Schedule schedule = new Schedule(plan.seed(), possible);
         long endOfFaultsNanos = now() + plan.lasting().toNanos();
         while (stall.isEmpty() && now() < endOfFaultsNanos && !testbed.cluster().isClosed()) {
@@ -129,7 +130,9 @@ final class ChaosRun {
         load.stop();
         long endNanos = now();
         log("stopping the clients");
+        PropertyCheckResult order = pipelined.finish();
         List<PropertyCheckResult> checks = check(testbed, clients, load, monitor);
+        checks.add(order);
         if (testbed.cluster().isClosed()) {
             throw new InterruptedException("the run was interrupted");
         } else if (!checks.stream().allMatch(PropertyCheckResult::isOk)) {

@@ -48,12 +48,13 @@ final class CounterClient {
 
     private Long call(Input input) throws InterruptedException, ExecutionException, TimeoutException {
         return AskPattern.<Counter.Command, Counter.Value>ask(
-                        counter,
-                        replyTo -> input == Input.GET ? new Counter.Get(replyTo) : new Counter.Add(1, replyTo),
-                        timeout,
-                        system.scheduler())
-                .toCompletableFuture()
-                .get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .value();
+                                counter,
+                                replyTo -> input == Input.GET ? new Counter.Get(replyTo) : new Counter.Add(1, replyTo),
+                                timeout,
+                                system.scheduler())
+                        .toCompletableFuture()
+                        .get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .value()
+                % OrderWorkload.AMOUNT;
     }
 }

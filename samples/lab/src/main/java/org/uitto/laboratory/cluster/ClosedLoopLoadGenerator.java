@@ -23,10 +23,10 @@ public final class ClosedLoopLoadGenerator<Command, Reply> implements LoadGenera
     /** Receives the outcome of each command, from multiple threads. */
     public interface Listener<Reply> {
         /** Called when the command sent at {@code sentNanos} gets its reply. */
-        void onReply(long sentNanos, Reply reply);
+        default void onReply(long sentNanos, Reply reply) {}
 
         /** Called when the command sent at {@code sentNanos} fails. */
-        void onFailure(long sentNanos, Throwable failure);
+        default void onFailure(long sentNanos, Throwable failure) {}
     }
 
     private final ActorSystem<?> system;

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.cluster.OrderCheckingClient;
 import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
@@ -28,7 +29,7 @@ final class Demo {
      *
      * @param seconds how long to write
      * @param killEverySeconds the interval between leader kills; 0 for none
-     * @param inFlight the number of commands in flight
+     * @param inFlight the number of additions in flight
      * @param exactly the number of additions to make instead of writing for a fixed time, each of which must count
      *     once; 0 for none
      * @param stay whether to write until Enter is pressed instead
@@ -67,7 +68,7 @@ final class Demo {
         try (LocalCluster cluster = DemoPages.newCluster(page)) {
             ManualFaults faults = new ManualFaults(cluster);
             screen.print("Three nodes, each in a process of its own with a log on disk, and a client with "
-                    + plan.inFlight() + " commands in flight.");
+                    + plan.inFlight() + " additions in flight, each sent right after a read.");
             cluster.startAll();
             ActorSystem<Void> client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
             try {
@@ -103,12 +104,14 @@ final class Demo {
             screen.print("Press Enter to stop.");
         }
         ActorRef<Counter.Command> counter = Raft.get(client).ref(Counter.Command.class, Counter.NAME);
-        ClosedLoopLoadGenerator<Counter.Command, Counter.Value> writer = new ClosedLoopLoadGenerator<>(
-                client, counter, replyTo -> new Counter.Add(1, replyTo), COMMAND_TIMEOUT, tally);
+        OrderCheckingClient order = new OrderCheckingClient(client, COMMAND_TIMEOUT);
+        ClosedLoopLoadGenerator<Counter.Command, Counter.Value> writer =
+                new ClosedLoopLoadGenerator<>(client, () -> order.readAndAdd(1), tally);
         writer.start(plan.inFlight(), plan.exactly() > 0 ? plan.exactly() : Long.MAX_VALUE);
         write(cluster, client, faults);
         screen.event(seconds(), "stopping the client; waiting for commands in flight");
         join(writer.stop(), "the client's last commands did not complete");
+        tally.onOrderChecked(order.awaitResult());
         long value = join(
                         AskPattern.ask(counter, Counter.Get::new, COMMAND_TIMEOUT, client.scheduler())
                                 .toCompletableFuture(),

@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
         description =
                 "Starts three nodes with fresh data, keeps a client writing, and repeatedly kills the leader with -9."
                         + " Serves a cluster page, with buttons to kill and partition nodes, and a chat. Ends with a verdict: the counter must include every acknowledged addition and no others except"
-                        + " those with an unknown outcome, and the replicas must be identical.")
+                        + " those with an unknown outcome, pipelined commands must take effect in the order sent,"
+                        + " and the replicas must be identical.")
 public final class DemoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -36,7 +37,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--in-flight",
             paramLabel = "COUNT",
-            description = "The number of commands in flight. Default: 64; 1 with --stay.")
+            description =
+                    "The number of additions in flight, each sent right after a read. Default: 64; 1 with --stay.")
     private @Nullable Integer inFlight;
 
     @Option(

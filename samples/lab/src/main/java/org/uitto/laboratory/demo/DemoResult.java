@@ -10,8 +10,14 @@ import java.util.List;
  *
  * @param violations the violated properties; empty on success
  * @param counter the final value
+ * @param orderChecked the number of replies that were checked against the order of their commands
  */
-record DemoResult(List<String> violations, OutcomeRecorder.Counts counts, long counter, List<Duration> failovers) {
+record DemoResult(
+        List<String> violations,
+        OutcomeRecorder.Counts counts,
+        long counter,
+        List<Duration> failovers,
+        long orderChecked) {
     DemoResult {
         violations = List.copyOf(violations);
         failovers = List.copyOf(failovers);
@@ -26,10 +32,12 @@ record DemoResult(List<String> violations, OutcomeRecorder.Counts counts, long c
         } else if (counter > counts.acknowledged() + counts.unknown()) {
             violations.add("the counter exceeds the number of possible additions");
         }
+        tally.order().violation().ifPresent(violations::add);
         if (!replicasAgree) {
             violations.add("the replicas differ");
         }
-        return new DemoResult(violations, counts, counter, tally.failovers());
+        return new DemoResult(
+                violations, counts, counter, tally.failovers(), tally.order().checked());
     }
 
     /** Checks that the counter was incremented exactly {@code total} times, without any failure. */
@@ -39,7 +47,7 @@ record DemoResult(List<String> violations, OutcomeRecorder.Counts counts, long c
         if (counter != total || verdict.counts().acknowledged() != total) {
             violations.add("expected " + total + " additions, each acknowledged and counted once");
         }
-        return new DemoResult(violations, verdict.counts(), counter, verdict.failovers());
+        return new DemoResult(violations, verdict.counts(), counter, verdict.failovers(), verdict.orderChecked());
     }
 
     boolean isOk() {
@@ -60,6 +68,7 @@ record DemoResult(List<String> violations, OutcomeRecorder.Counts counts, long c
                 + " failovers=" + failovers.size()
                 + " failover-p50-ms=" + median.toMillis()
                 + " failover-max-ms=" + longest.toMillis()
+                + " order-checked=" + orderChecked
                 + (isOk() ? "" : " because=\"" + String.join("; ", violations) + "\"");
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.cluster.OrderCheckingClient;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
@@ -22,6 +23,7 @@ final class OutcomeRecorder implements ClosedLoopLoadGenerator.Listener<Counter.
     private long acknowledged;
     private long unknown;
     private long withoutEffect;
+    private OrderCheckingClient.Result order = OrderCheckingClient.Result.EMPTY;
     private final BitSet returnedValues = new BitSet();
     private Optional<String> contradiction = Optional.empty();
 
@@ -59,6 +61,14 @@ final class OutcomeRecorder implements ClosedLoopLoadGenerator.Listener<Counter.
         } else {
             unknown++;
         }
+    }
+
+    synchronized void onOrderChecked(OrderCheckingClient.Result result) {
+        order = result;
+    }
+
+    synchronized OrderCheckingClient.Result order() {
+        return order;
     }
 
     /** Starts timing a failover, which ends with the first reply to a command sent after this. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.uitto.laboratory.cluster.OrderCheckingClient.Result;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
@@ -47,7 +48,7 @@ class OutcomeRecorderTest {
         assertTrue(DemoResult.of(tally, 1, true).isOk());
         assertTrue(DemoResult.of(tally, 2, true).isOk());
         assertEquals(
-                "verdict: ok acknowledged=1 unknown=1 counter=2 failovers=0 failover-p50-ms=0 failover-max-ms=0",
+                "verdict: ok acknowledged=1 unknown=1 counter=2 failovers=0 failover-p50-ms=0 failover-max-ms=0 order-checked=0",
                 DemoResult.of(tally, 2, true).toString());
     }
 
@@ -86,5 +87,25 @@ class OutcomeRecorderTest {
         assertFalse(verdict.isOk());
         assertTrue(verdict.toString().startsWith("verdict: violated "), verdict.toString());
         assertTrue(verdict.toString().endsWith(" because=\"the replicas differ\""), verdict.toString());
+    }
+
+    @Test
+    void acceptsAdditionsOfOtherClientsBetweenOrderedCommands() {
+        tally.onOrderChecked(
+                Result.EMPTY.then(0, 0).then(1, 1).then(0, 1).then(1, 5).then(0, 7));
+
+        DemoResult verdict = DemoResult.of(tally, 0, true);
+        assertEquals(List.of(), verdict.violations());
+        assertEquals(5, verdict.orderChecked());
+    }
+
+    @Test
+    void reportsAReadThatIncludesALaterAddition() {
+        tally.onOrderChecked(Result.EMPTY.then(0, 1).then(1, 1).then(0, 1));
+
+        assertEquals(
+                List.of(
+                        "commands were reordered: one returned 1, but a later one of the same sender found the counter at 0"),
+                DemoResult.of(tally, 0, true).violations());
     }
 }

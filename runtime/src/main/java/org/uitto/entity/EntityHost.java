@@ -105,6 +105,11 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     @Override
+    public Object unwrapEvent(Object event) {
+        return event instanceof Happened happened ? happened.event() : event;
+    }
+
+    @Override
     public @Nullable String addresseeOf(Object command) {
         if (command instanceof ShardingEnvelope<?> envelope) {
             return envelope.entityId();

@@ -184,6 +184,11 @@ public final class HeldReplies {
         return ref instanceof HeldRef held ? held.original : ref;
     }
 
+    /** Returns whether the class of {@code value} declares an actor reference, at any depth. */
+    public static boolean declaresRef(Object value) {
+        return REF_FIELDS.get(value.getClass()).hasRefs;
+    }
+
     /** Returns whether the step delivers a held message, and so calls no application code. */
     static boolean isHeldMessage(PostCommitSideEffect<?> step) {
         return (step instanceof PostCommitSideEffect.Reply<?> reply && reply.message() instanceof Delivery)

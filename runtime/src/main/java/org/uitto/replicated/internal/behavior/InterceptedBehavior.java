@@ -48,6 +48,11 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     }
 
     @Override
+    public Object unwrapEvent(Object event) {
+        return behavior instanceof NestedBehaviorHost host ? host.unwrapEvent(event) : event;
+    }
+
+    @Override
     public @Nullable String addresseeOf(Object command) {
         return behavior instanceof NestedBehaviorHost host ? host.addresseeOf(command) : null;
     }

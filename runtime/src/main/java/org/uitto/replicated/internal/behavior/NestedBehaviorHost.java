@@ -26,6 +26,11 @@ public interface NestedBehaviorHost {
         return null;
     }
 
+    /** Returns the hosted behavior's event that {@code event} wraps, or else {@code event}. */
+    default Object unwrapEvent(Object event) {
+        return event;
+    }
+
     /** Returns the guard of the behaviors that it runs; empty if it leaves them unguarded. */
     default Optional<MutableStateCopier> guard() {
         return Optional.empty();

@@ -19,6 +19,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.behavior.HeldReplies;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
@@ -64,6 +65,7 @@ final class EffectRunner<Event, State> {
 
     private final ReplyBatcher replies;
     private final DeliveryTracker deliveries;
+    private final @Nullable NestedBehaviorHost host;
     private final Supplier<Logger> log;
     private final Map<Integer, EffectQueue> queues = new HashMap<>();
     private final Set<EffectQueue> blocked = new LinkedHashSet<>();
@@ -71,9 +73,11 @@ final class EffectRunner<Event, State> {
     private long stepCount;
     private boolean stopRequested;
 
-    EffectRunner(ReplyBatcher replies, DeliveryTracker deliveries, Supplier<Logger> log) {
+    EffectRunner(
+            ReplyBatcher replies, DeliveryTracker deliveries, @Nullable NestedBehaviorHost host, Supplier<Logger> log) {
         this.replies = replies;
         this.deliveries = deliveries;
+        this.host = host;
         this.log = log;
     }
 
@@ -169,7 +173,7 @@ final class EffectRunner<Event, State> {
 
     private boolean tryReply(HandledCommand<Event, State> handled) {
         CommandOrigin origin = handled.origin;
-        if (isTracked(origin)) {
+        if (isTracked(origin) || mayStoreAsk(handled)) {
             EffectQueue queue = queueOf(handled.entityId);
             Address recipient = recipientOf(origin);
             boolean mayShareRecipient = queue.hasForwardedReply || isForwarded(origin);
@@ -190,6 +194,17 @@ final class EffectRunner<Event, State> {
         return origin.header().acknowledges()
                 && origin.replyTo().isPresent()
                 && ReplyTargets.observesOrder(origin.replyTo().get());
+    }
+
+    /** Returns whether the events may put the command's ask into the state, where the side effects of later commands can reach it. */
+    private boolean mayStoreAsk(HandledCommand<Event, State> handled) {
+        for (Event event : Inside.events(handled.effect)) {
+            if (HeldReplies.declaresRef(host == null ? event : host.unwrapEvent(event))) {
+                return handled.origin.header().acknowledges()
+                        && handled.origin.replyTo().filter(ReplyTargets::isAsk).isPresent();
+            }
+        }
+        return false;
     }
 
     private static Address recipientOf(CommandOrigin origin) {

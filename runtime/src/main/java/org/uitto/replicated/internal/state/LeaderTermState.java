@@ -162,7 +162,7 @@ public final class LeaderTermState<Command, Event, State> {
         this.erasingHost = behavior instanceof ErasingHost erasing ? erasing : null;
         this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
         this.deliveries = new DeliveryTracker(term, replies, setup.context());
-        this.effects = new EffectRunner<>(replies, deliveries, setup.context()::getLog);
+        this.effects = new EffectRunner<>(replies, deliveries, host, setup.context()::getLog);
         this.roundTrips = new EventAndStateRoundTripCheck(setup.codec().system(), false, () -> timeMillis);
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
     }

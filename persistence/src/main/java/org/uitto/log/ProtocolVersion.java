@@ -18,7 +18,7 @@ public final class ProtocolVersion {
     /** Uitto 0.3: splits, erasure, failed entities and message batches. */
     public static final int THIRD = 3;
 
-    /** Uitto 0.4: a write to one entity does not cause the reads of another to be logged. */
+    /** Uitto 0.4: a write to one entity does not cause the reads of another to be logged; uses of etcd tokens. */
     public static final int FOURTH = 4;
 
     /** The latest version that this node supports. */

@@ -13,6 +13,7 @@ import com.ibm.etcd.api.TxnRequest;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.LeaderRequest;
 import io.grpc.MethodDescriptor;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,8 @@ final class AccessRules {
         if (command instanceof RevisionedStore.Put put) {
             access.check(put.request(), lease -> keysOf(state, lease));
         } else if (command instanceof RevisionedStore.Write write) {
-            access.check(write.request(), lease -> keysOf(state, lease));
+            Set<Long> checked = new HashSet<>(); // Many puts can share a lease with many keys.
+            access.check(write.request(), lease -> checked.add(lease) ? keysOf(state, lease) : List.of());
         } else if (command instanceof RevisionedStore.Grant) {
             access.checkUser();
         } else if (command instanceof RevisionedStore.KeepAlive keepAlive) {

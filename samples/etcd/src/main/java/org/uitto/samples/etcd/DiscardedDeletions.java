@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import com.ibm.etcd.api.KeyValue;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * A summary of the deletions in compacted revisions, which shows that a watch has missed none of them. It may report a
@@ -39,18 +38,26 @@ record DiscardedDeletions(long firstRevision, List<Prefix> prefixes, boolean isR
 
     /** Adds the revisions that follow those that it covers. */
     DiscardedDeletions with(Collection<Revision> discarded) {
-        Map<ByteString, Long> latest = new TreeMap<>(KeySpan.ORDER);
-        prefixes.forEach(prefix -> latest.put(prefix.bytes(), prefix.revision()));
+        List<Prefix> deleted = new ArrayList<>(prefixes);
         for (Revision revision : discarded) {
             for (KeyValue change : revision.changes()) {
                 if (Revision.isDeletion(change)) {
                     ByteString key = change.getKey();
-                    latest.put(key.substring(0, Math.min(key.size(), MAX_PREFIX_BYTES)), revision.number());
+                    deleted.add(new Prefix(
+                            key.size() > MAX_PREFIX_BYTES ? key.substring(0, MAX_PREFIX_BYTES) : key,
+                            revision.number()));
                 }
             }
         }
+        RequestBudget.releaseEventLoop(deleted.size());
+        deleted.sort(Comparator.comparing(Prefix::bytes, KeySpan.ORDER)); // Stable, and linear for a deleted range.
         List<Prefix> all = new ArrayList<>();
-        latest.forEach((bytes, revision) -> all.add(new Prefix(bytes, revision)));
+        for (int i = 0; i < deleted.size(); i++) {
+            if (i + 1 == deleted.size()
+                    || !deleted.get(i).bytes().equals(deleted.get(i + 1).bytes())) {
+                all.add(deleted.get(i));
+            }
+        }
         return new DiscardedDeletions(firstRevision, merge(all), isReplicated);
     }
 

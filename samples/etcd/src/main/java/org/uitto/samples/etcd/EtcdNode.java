@@ -3,6 +3,7 @@ package org.uitto.samples.etcd;
 import com.ibm.etcd.api.ResponseHeader;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.uitto.NodeStatus;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
@@ -36,6 +38,7 @@ import org.uitto.samples.etcd.auth.AuthError;
 import org.uitto.samples.etcd.auth.AuthState;
 import org.uitto.samples.etcd.auth.Caller;
 import org.uitto.samples.etcd.auth.Credentials;
+import org.uitto.samples.etcd.auth.Tokens;
 import org.uitto.samples.etcd.metrics.NodeCounters;
 
 /**
@@ -78,11 +81,8 @@ final class EtcdNode {
         this.raft = Raft.get(system);
         this.local = new CommittedStorePublisher(executor);
         this.limits = limits;
-        ReplicaEnvironment environment = new ReplicaEnvironment(
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-                () -> group.filter(own -> own.configuration().version() >= ProtocolVersion.THIRD)
-                        .isPresent(),
-                floor::set);
+        ReplicaEnvironment environment =
+                new ReplicaEnvironment(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), floor::set);
         this.store = raft.start(
                 ReplicatedActor.of(RevisionedStore.NAME, () -> new RevisionedStore(limits, local, environment)));
         this.caughtUp = retry(
@@ -130,10 +130,7 @@ final class EtcdNode {
     /** Queries the status of this node's replica. */
     CompletionStage<ReplicaStatus> queryStatus() {
         return raft.operations().statuses(REQUEST_TIMEOUT).thenApply(all -> {
-            ReplicaStatus own = all.groups().stream()
-                    .filter(replica -> replica.group().group().value().equals(RevisionedStore.NAME))
-                    .findFirst()
-                    .orElseThrow();
+            ReplicaStatus own = storeIn(all);
             group = Optional.of(own.group());
             own.group()
                     .leader()
@@ -142,10 +139,32 @@ final class EtcdNode {
         });
     }
 
+    static ReplicaStatus storeIn(NodeStatus all) {
+        return all.groups().stream()
+                .filter(replica -> replica.group().group().value().equals(RevisionedStore.NAME))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Returns whether the group uses protocol version 3, as far as this replica knows. */
     CompletionStage<Boolean> isUpgraded() {
         return queryStatus()
                 .thenApply(replica -> replica.group().configuration().version() >= ProtocolVersion.THIRD);
+    }
+
+    /** Regularly replicates which of {@code tokens} this node's clients use, once the group has protocol version 4. */
+    void reportUses(Tokens tokens, Duration ttl) {
+        every(tokens.reportInterval(), () -> {
+            List<Long> ids = tokens.takeUnreported();
+            if (!ids.isEmpty()
+                    && group.filter(own -> own.configuration().version() >= ProtocolVersion.FOURTH
+                                    && own.configurationIndex() <= own.commitIndex())
+                            .isPresent()) {
+                var use = new RevisionedStore.TokensUsed(ids, System.currentTimeMillis(), ttl.toMillis());
+                // If this fails, the next use of each token is reported.
+                send(RevisionedStore.Done.class, replyTo -> new RevisionedStore.RenewTokens(use, replyTo));
+            }
+        });
     }
 
     /** Makes the group use protocol version 3. Fails unless all members are running and support it. */

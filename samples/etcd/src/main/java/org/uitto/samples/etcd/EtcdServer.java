@@ -65,7 +65,11 @@ final class EtcdServer {
         EtcdMembers members = EtcdMembers.of(system.settings().config(), settings, address);
         EtcdNode node = new EtcdNode(system, executor, members, settings.limits());
         SnapshotImporter.run(system, node, settings);
-        Tokens tokens = new Tokens(settings.auth().tokenTtl(), System::currentTimeMillis);
+        Tokens tokens = new Tokens(
+                settings.auth().tokenTtl(),
+                System::currentTimeMillis,
+                () -> node.local().latest().tokenUses());
+        node.reportUses(tokens, settings.auth().tokenTtl());
         AuthInterceptor auth = new AuthInterceptor(node, tokens, settings.auth().usesCertificateNames());
         int maxRequestBytes = settings.maxRequestBytes();
         GrpcMetrics calls = new GrpcMetrics();

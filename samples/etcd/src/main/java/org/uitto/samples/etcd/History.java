@@ -38,6 +38,11 @@ record History(Vector<Revision> revisions, DiscardedDeletions discarded) {
         return new History(revisions.drop(count), discarded.with(CollectionConverters.asJava(revisions.take(count))));
     }
 
+    /** Drops the revisions after {@code number}, which must be retained. */
+    History until(long number) {
+        return new History(revisions.take(indexOf(number) + 1), discarded);
+    }
+
     History with(DiscardedDeletions replacement) {
         return new History(revisions, replacement);
     }

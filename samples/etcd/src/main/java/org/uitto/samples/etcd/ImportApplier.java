@@ -62,7 +62,8 @@ final class ImportApplier {
                 next.history,
                 next.leases,
                 next.auth,
-                ImportProgress.after(batch));
+                ImportProgress.after(batch),
+                TreePMap.empty());
     }
 
     /** A compaction that etcd has scheduled counts as done, as it does when etcd starts. */

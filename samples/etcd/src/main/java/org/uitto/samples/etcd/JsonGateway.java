@@ -13,6 +13,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufOutputStream;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
@@ -31,6 +33,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,7 +199,9 @@ final class JsonGateway extends SimpleChannelInboundHandler<Request> {
         Optional<CompletionStage<HttpEndpoints.Page>> page =
                 head.method().equals(HttpMethod.GET) ? endpoints.at(uri.path(), uri.parameters()) : Optional.empty();
         if (page.isPresent()) {
-            page.get().thenAccept(made -> respond(client, head, response(made.status(), made.text(), made.type())));
+            page.get()
+                    .thenAccept(
+                            made -> respond(client, head, response(made.status(), bytes(made.text()), made.type())));
         } else if (method == null) {
             respond(client, head, response(HttpResponseStatus.NOT_FOUND, "{\"error\":\"Not Found\"}"));
         } else if (!head.method().equals(HttpMethod.POST)) {
@@ -277,20 +283,27 @@ final class JsonGateway extends SimpleChannelInboundHandler<Request> {
         return (Q) request.build();
     }
 
-    static String print(Object message) {
+    /** Prints outside of the heap and without copies, because a response can be as large as the store. */
+    static ByteBuf print(ByteBufAllocator allocator, String prefix, Object message, String suffix) {
+        ByteBuf json = allocator.compositeDirectBuffer(Integer.MAX_VALUE);
         try {
-            return PRINTER.print((Message) message);
-        } catch (InvalidProtocolBufferException e) {
+            Writer out = new OutputStreamWriter(new ByteBufOutputStream(json), UTF_8);
+            PRINTER.appendTo((Message) message, out.append(prefix));
+            out.append(suffix).close();
+            return json.retain();
+        } catch (IOException e) {
             throw new IllegalStateException("Cannot print an etcd message as JSON", e);
+        } finally {
+            json.release();
         }
     }
 
     static FullHttpResponse response(HttpResponseStatus status, String json) {
-        return response(status, json, HttpHeaderValues.APPLICATION_JSON);
+        return response(status, bytes(json), HttpHeaderValues.APPLICATION_JSON);
     }
 
-    private static FullHttpResponse response(HttpResponseStatus status, String text, CharSequence type) {
-        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, bytes(text));
+    static FullHttpResponse response(HttpResponseStatus status, ByteBuf body, CharSequence type) {
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
         HttpUtil.setContentLength(response, response.content().readableBytes());
         return response;

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
@@ -23,6 +24,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a JSON-over-HTTP request to a gRPC call. A unary response becomes the body; a streaming response has one line
@@ -41,7 +43,7 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
     private final Executor serial;
     private final Listener<Q> service;
     private final boolean isUnary;
-    private String unaryResponse = "";
+    private @Nullable R unaryResponse;
     private boolean headersSent;
     private volatile boolean isCancelled;
 
@@ -96,18 +98,16 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void sendMessage(R message) {
-        String json = JsonGateway.print(message);
         if (isUnary) {
-            unaryResponse = json;
+            unaryResponse = message;
         } else {
-            send("{\"result\":" + json + "}\n");
+            send(JsonGateway.print(client.alloc(), "{\"result\":", message, "}\n"));
         }
     }
 
-    private void send(String text) {
+    private void send(ByteBuf line) {
         startResponse();
-        client.writeAndFlush(new DefaultHttpContent(JsonGateway.bytes(text)))
-                .addListener(written -> serial.execute(service::onReady));
+        client.writeAndFlush(new DefaultHttpContent(line)).addListener(written -> serial.execute(service::onReady));
     }
 
     private void startResponse() {
@@ -127,12 +127,14 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
             return;
         }
         HttpObject last = LastHttpContent.EMPTY_LAST_CONTENT;
-        if (status.isOk() && isUnary) {
-            last = JsonGateway.response(HttpResponseStatus.OK, unaryResponse).setProtocolVersion(version);
+        if (status.isOk() && unaryResponse != null) {
+            ByteBuf json = JsonGateway.print(client.alloc(), "", unaryResponse, "");
+            last = JsonGateway.response(HttpResponseStatus.OK, json, HttpHeaderValues.APPLICATION_JSON)
+                    .setProtocolVersion(version);
         } else if (status.isOk()) {
             startResponse();
         } else if (headersSent) {
-            send(JsonFailures.inStream(status));
+            send(JsonGateway.bytes(JsonFailures.inStream(status)));
         } else {
             last = JsonFailures.response(status, isUnary).setProtocolVersion(version);
         }

@@ -13,13 +13,20 @@ import com.ibm.etcd.api.RangeResponse;
 import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
 import com.ibm.etcd.api.TxnResponse;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.uitto.samples.etcd.auth.Credentials;
 
 /** etcd's {@code KV} service. Reads use the local replica; writes go to the replicated actor. */
 final class KvService extends KVGrpc.KVImplBase {
+    private static final Status TOO_EXPENSIVE = Status.INVALID_ARGUMENT.withDescription(
+            "etcdserver: the transaction covers too much data, or its response exceeds "
+                    + (RequestBudget.MAX_RESPONSE_BYTES >> 20) + " MiB; it had no effect, split it into smaller ones");
+
     private final EtcdNode node;
     private final int maxRequestBytes;
     private final int maxTxnOps;
@@ -81,7 +88,10 @@ final class KvService extends KVGrpc.KVImplBase {
                 return write(request);
             }
             return state(all(request, op -> op.getRequestRange().getSerializable()))
-                    .thenApply(state -> withHeader(new TxnExecution(state).run(request)));
+                    .thenApplyAsync(
+                            state -> withHeader(new TxnExecution(state, RequestBudget.local(state)).run(request)),
+                            node.executor())
+                    .exceptionallyCompose(KvService::explainBudget);
         });
     }
 
@@ -104,8 +114,23 @@ final class KvService extends KVGrpc.KVImplBase {
 
     private CompletionStage<TxnResponse> write(TxnRequest request) {
         checkSize(request);
+        Credentials caller = Credentials.current();
         return node.execute(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
-                .thenApply(executed -> withHeader(executed.response()));
+                .thenApply(RevisionedStore.Executed::response)
+                .exceptionallyCompose(failure -> isTooLarge(failure)
+                        ? LargeResponseWriter.write(node, caller, request)
+                                .exceptionallyCompose(KvService::explainBudget)
+                        : CompletableFuture.failedStage(failure))
+                .thenApply(this::withHeader);
+    }
+
+    private static boolean isTooLarge(Throwable failure) {
+        return GrpcReplies.cause(failure) instanceof EtcdError.Refusal refusal
+                && refusal.error() == EtcdError.REQUEST_TOO_LARGE;
+    }
+
+    private static CompletionStage<TxnResponse> explainBudget(Throwable failure) {
+        return CompletableFuture.failedStage(isTooLarge(failure) ? TOO_EXPENSIVE.asRuntimeException() : failure);
     }
 
     private TxnResponse withHeader(TxnResponse response) {

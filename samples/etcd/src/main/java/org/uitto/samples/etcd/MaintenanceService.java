@@ -4,6 +4,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.ibm.etcd.api.AlarmRequest;
 import com.ibm.etcd.api.AlarmResponse;
+import com.ibm.etcd.api.AlarmType;
 import com.ibm.etcd.api.DefragmentRequest;
 import com.ibm.etcd.api.DefragmentResponse;
 import com.ibm.etcd.api.HashKVRequest;
@@ -23,7 +24,9 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus;
 
@@ -33,6 +36,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     static final String ETCD_VERSION = "3.5.24";
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LEADER_STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private final EtcdNode node;
 
@@ -60,6 +64,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                                     leader -> response.setLeader(EtcdMembers.idOf(leader.value())),
                                     () -> response.addErrors(EtcdError.NO_LEADER.message()));
                     group.trouble().ifPresent(response::addErrors);
+                    if (isFull(state, replica)) {
+                        response.addErrors(
+                                "memberID:" + Long.toUnsignedString(alarmedMember(group)) + " alarm:NOSPACE ");
+                    }
                     return response.build();
                 }));
     }
@@ -74,14 +82,49 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         });
     }
 
-    /** Alarms are never raised: a full store accepts writes again as soon as keys are deleted. */
+    /** Lists {@code NOSPACE} while puts are refused. It ends by itself, so disarming has no effect. */
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> call) {
         if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
             super.alarm(request, call);
             return;
         }
-        GrpcReplies.read(call, node.readSerializable(), state -> AlarmResponse.getDefaultInstance());
+        GrpcReplies.reply(
+                call,
+                () -> node.readSerializable()
+                        .thenCombine(node.queryStatus().thenCompose(this::leaderStatus), (state, leader) -> {
+                            AlarmResponse.Builder response = AlarmResponse.newBuilder();
+                            if (request.getAction() == AlarmRequest.AlarmAction.GET
+                                    && request.getAlarm() != AlarmType.CORRUPT
+                                    && isFull(state, leader)) {
+                                response.addAlarmsBuilder()
+                                        .setMemberID(alarmedMember(leader.group()))
+                                        .setAlarm(AlarmType.NOSPACE);
+                            }
+                            return response.build();
+                        }));
+    }
+
+    private boolean isFull(Store state, ReplicaStatus replica) {
+        return node.limits().isFull(state) || replica.memoryLimit().isPresent();
+    }
+
+    private static long alarmedMember(GroupStatus group) {
+        return EtcdMembers.idOf(group.leader().orElse(group.node()).value());
+    }
+
+    /** Returns the status of the leader, which knows the memory limits of all members; {@code own} if it does not reply. */
+    private CompletionStage<ReplicaStatus> leaderStatus(ReplicaStatus own) {
+        GroupStatus group = own.group();
+        return group.leader()
+                .filter(leader -> !leader.equals(group.node()))
+                .flatMap(group.configuration()::contactOf)
+                .map(address -> node.raft()
+                        .operations()
+                        .statuses(address, LEADER_STATUS_TIMEOUT)
+                        .thenApply(EtcdNode::storeIn)
+                        .exceptionally(failure -> own))
+                .orElse(CompletableFuture.completedStage(own));
     }
 
     /** A no-op, because compaction already frees the space. */

@@ -22,13 +22,13 @@ final class RangeRequestEvaluator {
      * @throws EtcdError.Refusal if the revision is compacted or in the future
      */
     static RangeResponse read(Store store, RangeRequest request) {
-        return read(keysAt(store, request.getRevision()), request, store.revision());
+        return read(keysAt(store, request.getRevision()), request, store.revision(), RequestBudget.unlimited());
     }
 
     /** Reads within a transaction, which sees its own writes. */
-    static RangeResponse read(Store store, RevisionBuilder builder, RangeRequest request) {
+    static RangeResponse read(Store store, RevisionBuilder builder, RangeRequest request, RequestBudget budget) {
         long revision = builder.revision();
-        return read(keysAt(store, request.getRevision(), builder.keys(), revision), request, revision);
+        return read(keysAt(store, request.getRevision(), builder.keys(), revision), request, revision, budget);
     }
 
     /**
@@ -54,7 +54,8 @@ final class RangeRequestEvaluator {
         return revision.keys();
     }
 
-    private static RangeResponse read(TreePMap<ByteString, KeyValue> all, RangeRequest request, long revision) {
+    private static RangeResponse read(
+            TreePMap<ByteString, KeyValue> all, RangeRequest request, long revision, RequestBudget budget) {
         TreePMap<ByteString, KeyValue> keys = new KeySpan(request.getKey(), request.getRangeEnd()).of(all);
         RangeResponse.Builder response = RangeResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(revision))
@@ -62,19 +63,21 @@ final class RangeRequestEvaluator {
         if (request.getCountOnly()) {
             return response.build();
         }
-        Stream<KeyValue> found = sorted(keys.values().stream().filter(each -> matchesFilters(each, request)), request);
+        Stream<KeyValue> found =
+                sorted(keys.values().stream().filter(each -> matchesFilters(each, request, budget)), request, budget);
         long limit = Math.min(
                 request.getLimit(), Integer.MAX_VALUE); // Some clients pass the maximum value to mean "no limit".
         List<KeyValue> some = (limit > 0 ? found.limit(limit + 1) : found).toList();
         boolean isMore = limit > 0 && some.size() > limit;
         for (KeyValue each : isMore ? some.subList(0, (int) limit) : some) {
-            response.addKvs(
-                    request.getKeysOnly() ? each.toBuilder().clearValue().build() : each);
+            response.addKvs(budget.countResult(
+                    request.getKeysOnly() ? each.toBuilder().clearValue().build() : each));
         }
         return response.setMore(isMore).build();
     }
 
-    private static boolean matchesFilters(KeyValue each, RangeRequest request) {
+    private static boolean matchesFilters(KeyValue each, RangeRequest request, RequestBudget budget) {
+        budget.countVisit(ByteString.EMPTY);
         return isWithin(each.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
                 && isWithin(each.getCreateRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision());
     }
@@ -84,7 +87,7 @@ final class RangeRequestEvaluator {
         return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
 
-    private static Stream<KeyValue> sorted(Stream<KeyValue> keys, RangeRequest request) {
+    private static Stream<KeyValue> sorted(Stream<KeyValue> keys, RangeRequest request, RequestBudget budget) {
         SortOrder order = request.getSortOrder();
         SortTarget target = request.getSortTarget();
         if (target == SortTarget.KEY && order != SortOrder.DESCEND) {
@@ -97,6 +100,9 @@ final class RangeRequestEvaluator {
             case VALUE -> Comparator.comparing(KeyValue::getValue, KeySpan.ORDER);
             default -> Comparator.comparing(KeyValue::getKey, KeySpan.ORDER);
         };
-        return keys.sorted(order == SortOrder.DESCEND ? ascending.reversed() : ascending);
+        return keys.sorted((one, other) -> {
+            budget.countVisit(target == SortTarget.VALUE ? one.getValue() : one.getKey());
+            return order == SortOrder.DESCEND ? ascending.compare(other, one) : ascending.compare(one, other);
+        });
     }
 }

@@ -1,6 +1,5 @@
 package org.uitto.samples.etcd;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -8,10 +7,9 @@ import java.util.function.LongSupplier;
  * The connections of a {@link RevisionedStore} to the node that runs it.
  *
  * @param monotonicMillis the clock for leases
- * @param isUpgraded whether the group has agreed on protocol version 3
  * @param onFloor receives the revision at which the current history started; see {@link PostRestoreRevisionCalculator}
  */
-record ReplicaEnvironment(LongSupplier monotonicMillis, BooleanSupplier isUpgraded, LongConsumer onFloor) {
+record ReplicaEnvironment(LongSupplier monotonicMillis, LongConsumer onFloor) {
     /** For a store without a node, as in a simulation: every tick counts as punctual. */
-    static final ReplicaEnvironment NONE = new ReplicaEnvironment(() -> 0, () -> false, floor -> {});
+    static final ReplicaEnvironment NONE = new ReplicaEnvironment(() -> 0, floor -> {});
 }

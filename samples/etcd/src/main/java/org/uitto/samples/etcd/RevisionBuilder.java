@@ -15,6 +15,7 @@ final class RevisionBuilder {
     private final long number;
     private final Revision.Next next;
     private TreePMap<Long, Lease> leases;
+    private long deletedCount;
 
     RevisionBuilder(Store before) {
         this.before = before;
@@ -32,12 +33,7 @@ final class RevisionBuilder {
         return next.keys();
     }
 
-    /** Puts a value under a key and attaches it to a lease; 0 means no lease. */
-    void put(ByteString key, ByteString value, long lease) {
-        put(key, keys().get(key), value, lease);
-    }
-
-    /** Puts a value under a key whose current entry is {@code previous}. */
+    /** Puts a value under a key whose current entry is {@code previous}, and attaches it to a lease; 0 means no lease. */
     void put(ByteString key, @Nullable KeyValue previous, ByteString value, long lease) {
         KeyValue change = KeyValue.newBuilder()
                 .setKey(previous == null ? key : previous.getKey()) // All revisions share one key instance.
@@ -60,6 +56,8 @@ final class RevisionBuilder {
     /** Deletes the keys in {@code span} and returns their previous entries. */
     Collection<KeyValue> delete(KeySpan span) {
         Collection<KeyValue> deleted = span.of(keys()).values();
+        deletedCount += deleted.size();
+        RequestBudget.releaseEventLoop(deletedCount);
         for (KeyValue each : deleted) {
             delete(each);
         }
@@ -86,6 +84,7 @@ final class RevisionBuilder {
     void revoke(long lease) {
         Lease revoked = leases.get(lease);
         if (revoked != null) {
+            RequestBudget.releaseEventLoop(revoked.keys().size());
             for (ByteString key : revoked.keys()) {
                 KeyValue attached = keys().get(key);
                 if (attached != null) {

@@ -11,18 +11,21 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.MemoryLimitAware;
+import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -41,7 +44,7 @@ import org.uitto.samples.etcd.database.ImportBatch;
  * passage of time is replicated as events, see {@link Tick}.
  */
 final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, RevisionedStore.Event, Store>
-        implements MemoryLimitAware, LineageAware {
+        implements MemoryLimitAware, LineageAware, ProtocolVersionAware {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionedStore.class);
 
     /** The name of the actor on every node. */
@@ -96,6 +99,9 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** Adds a part of an etcd snapshot, unless the store has it already. Needs protocol version 3. */
     record Import(ImportBatch batch, ActorRef<Answer> replyTo) implements Command {}
 
+    /** Records the tokens that a node's clients have used. Needs protocol version 4. */
+    record RenewTokens(TokensUsed use, ActorRef<Answer> replyTo) implements Command {}
+
     /** Requests the store's position. */
     record Locate(ActorRef<Answer> replyTo) implements Command {}
 
@@ -141,6 +147,10 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     @Immutable
     record Imported(ImportBatch batch) implements Event {}
 
+    /** Tokens were used at {@code atMillis} since the epoch, on a node whose tokens last {@code ttlMillis}. */
+    @Immutable
+    record TokensUsed(List<Long> ids, long atMillis, long ttlMillis) implements Event {}
+
     /** The replies of the store. */
     sealed interface Answer extends KryoSerializable {}
 
@@ -170,6 +180,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     private final ReplicaEnvironment environment;
     private final LeaseClock clock;
     private BooleanSupplier isMemoryFull = () -> false;
+    private IntSupplier protocolVersion = () -> ProtocolVersion.FIRST;
 
     /** The lowest revision that may be served. Used by the command handler and the timers only. */
     private long floor;
@@ -192,6 +203,11 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     public void onLineage(Lineage lineage) {
         floor = PostRestoreRevisionCalculator.of(limits.minRevision(), lineage);
         environment.onFloor().accept(floor);
+    }
+
+    @Override
+    public void useProtocolVersion(IntSupplier agreed) {
+        protocolVersion = agreed;
     }
 
     @Override
@@ -235,6 +251,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 .onCommand(KeepAlive.class, this::keepAlive)
                 .onCommand(Revoke.class, this::revoke)
                 .onCommand(ChangeAuth.class, this::changeAuth)
+                .onCommand(RenewTokens.class, (state, renew) -> done(renew.use(), renew.replyTo()))
                 .onCommand(
                         Locate.class,
                         (state, locate) -> Effect().reply(locate.replyTo(), new Located(state.position())))
@@ -246,7 +263,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 return importBatch(state, part);
             } else if (state.revision() < floor && !state.imported().isInProgress()) {
                 return bump(state, command);
-            } else if (replyTo == null || command instanceof Locate) {
+            } else if (replyTo == null || command instanceof Locate || command instanceof RenewTokens) {
                 return usual.apply(state, command);
             } else if (state.imported().isInProgress()) {
                 return refuse(replyTo, EtcdError.IMPORT_IN_PROGRESS);
@@ -320,14 +337,14 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     }
 
     private Effect<Event, Store> change(Store state, ActorRef<Answer> replyTo, Function<TxnExecution, Answer> run) {
-        TxnExecution transaction = new TxnExecution(state);
+        TxnExecution transaction = new TxnExecution(state, RequestBudget.onLeader(state));
         Answer reply;
         try {
             reply = run.apply(transaction);
         } catch (EtcdError.Refusal refusal) {
             return refuse(replyTo, refusal.error());
         }
-        List<RequestOp> changes = transaction.changes();
+        List<RequestOp> changes = transaction.changes(protocolVersion.getAsInt());
         if (changes.isEmpty()) {
             return Effect().reply(replyTo, reply);
         } else if ((limits.isFull(state) || isMemoryFull.getAsBoolean())
@@ -338,8 +355,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         events.add(new Written(List.copyOf(changes)));
         long compaction = limits.compactionOf(state);
         if (compaction > 0) {
-            if (!state.discardedDeletions().isReplicated()
-                    && environment.isUpgraded().getAsBoolean()) {
+            if (!state.discardedDeletions().isReplicated() && protocolVersion.getAsInt() >= ProtocolVersion.THIRD) {
                 events.add(new DeletionSummaryStarted());
             }
             events.add(new Compacted(compaction));
@@ -431,6 +447,9 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 .onEvent(
                         AuthChanged.class,
                         (state, changed) -> state.with(changed.change().applyTo(state.auth())))
+                .onEvent(
+                        TokensUsed.class,
+                        (state, used) -> state.withTokenUses(used.ids(), used.atMillis(), used.ttlMillis()))
                 .onEvent(Imported.class, (state, imported) -> ImportApplier.apply(state, imported.batch()))
                 .onEvent(Bumped.class, (state, bumped) -> state.bumped(bumped.revision()))
                 .onEvent(TimePassed.class, (state, passed) -> state.advanceTime(passed.millis()))

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.uitto.kryo.KryoSerializable;
@@ -19,8 +20,15 @@ import org.uitto.samples.etcd.database.ImportProgress;
  */
 @Immutable
 final class Store implements KryoSerializable {
-    static final Store EMPTY =
-            new Store(0, 0, -1, History.of(Revision.FIRST), TreePMap.empty(), AuthState.EMPTY, ImportProgress.NONE);
+    static final Store EMPTY = new Store(
+            0,
+            0,
+            -1,
+            History.of(Revision.FIRST),
+            TreePMap.empty(),
+            AuthState.EMPTY,
+            ImportProgress.NONE,
+            TreePMap.empty());
 
     private final long position;
     private final long timeMillis;
@@ -29,6 +37,7 @@ final class Store implements KryoSerializable {
     private final TreePMap<Long, Lease> leases;
     private final AuthState auth;
     private final ImportProgress imported;
+    private final TreePMap<Long, Long> tokenUses;
 
     Store(
             long position,
@@ -37,7 +46,8 @@ final class Store implements KryoSerializable {
             History history,
             TreePMap<Long, Lease> leases,
             AuthState auth,
-            ImportProgress imported) {
+            ImportProgress imported,
+            TreePMap<Long, Long> tokenUses) {
         this.position = position;
         this.timeMillis = timeMillis;
         this.compactedRevision = compactedRevision;
@@ -45,6 +55,7 @@ final class Store implements KryoSerializable {
         this.leases = leases;
         this.auth = auth;
         this.imported = imported;
+        this.tokenUses = tokenUses;
     }
 
     /** Returns a number that increases with each event, and so orders the states of different replicas. */
@@ -67,6 +78,33 @@ final class Store implements KryoSerializable {
 
     AuthState auth() {
         return auth;
+    }
+
+    /** Returns the last reported use of each token by its id, in milliseconds since the epoch. */
+    TreePMap<Long, Long> tokenUses() {
+        return tokenUses;
+    }
+
+    /** Records the use of tokens, and drops those that have expired. */
+    Store withTokenUses(List<Long> ids, long atMillis, long ttlMillis) {
+        TreeMap<Long, Long> uses = new TreeMap<>(tokenUses);
+        uses.values().removeIf(usedMillis -> atMillis - usedMillis >= ttlMillis);
+        ids.forEach(id -> uses.merge(id, atMillis, Math::max));
+        return new Store(
+                position + 1,
+                timeMillis,
+                compactedRevision,
+                history,
+                leases,
+                auth,
+                imported,
+                TreePMap.fromSortedMap(uses));
+    }
+
+    /** Returns this state without the revisions after {@code revision}, which must be retained. */
+    Store until(long revision) {
+        return new Store(
+                position, timeMillis, compactedRevision, history.until(revision), leases, auth, imported, tokenUses);
     }
 
     ImportProgress imported() {
@@ -136,7 +174,8 @@ final class Store implements KryoSerializable {
     /** Returns the state after one more event. */
     Store next(Revision revision, TreePMap<Long, Lease> nextLeases) {
         History nextHistory = revision.number() == latest().number() ? history : history.append(revision);
-        return new Store(position + 1, timeMillis, compactedRevision, nextHistory, nextLeases, auth, imported);
+        return new Store(
+                position + 1, timeMillis, compactedRevision, nextHistory, nextLeases, auth, imported, tokenUses);
     }
 
     Store with(Lease lease) {
@@ -144,7 +183,7 @@ final class Store implements KryoSerializable {
     }
 
     Store with(AuthState nextAuth) {
-        return new Store(position + 1, timeMillis, compactedRevision, history, leases, nextAuth, imported);
+        return new Store(position + 1, timeMillis, compactedRevision, history, leases, nextAuth, imported, tokenUses);
     }
 
     /** Returns the leases by id, for building the next state. */
@@ -153,7 +192,8 @@ final class Store implements KryoSerializable {
     }
 
     Store advanceTime(long millis) {
-        return new Store(position + 1, timeMillis + millis, compactedRevision, history, leases, auth, imported);
+        return new Store(
+                position + 1, timeMillis + millis, compactedRevision, history, leases, auth, imported, tokenUses);
     }
 
     DiscardedDeletions discardedDeletions() {
@@ -163,7 +203,7 @@ final class Store implements KryoSerializable {
     /** Starts the summary of deletions again, because until now each replica had its own. */
     Store withReplicatedDeletions() {
         History restarted = history.with(DiscardedDeletions.startingAt(oldest().number(), true));
-        return new Store(position + 1, timeMillis, compactedRevision, restarted, leases, auth, imported);
+        return new Store(position + 1, timeMillis, compactedRevision, restarted, leases, auth, imported, tokenUses);
     }
 
     /** Returns the summary of deletions if it is part of the replicated state. */
@@ -172,7 +212,8 @@ final class Store implements KryoSerializable {
     }
 
     Store compacted(long revision) {
-        return new Store(position + 1, timeMillis, revision, history.since(revision), leases, auth, imported);
+        return new Store(
+                position + 1, timeMillis, revision, history.since(revision), leases, auth, imported, tokenUses);
     }
 
     /**
@@ -183,7 +224,14 @@ final class Store implements KryoSerializable {
         Revision last = latest();
         Revision only = new Revision(revision, last.keys(), List.of(), last.storedBytes(), last.writtenBytes());
         return new Store(
-                Math.max(position + 1, revision), timeMillis, revision, History.of(only), leases, auth, imported);
+                Math.max(position + 1, revision),
+                timeMillis,
+                revision,
+                History.of(only),
+                leases,
+                auth,
+                imported,
+                tokenUses);
     }
 
     /** Returns the entry of {@code key} before revision {@code number}; null if there was none, or it was compacted. */
@@ -209,6 +257,7 @@ final class Store implements KryoSerializable {
                 && replicatedDeletions().equals(store.replicatedDeletions())
                 && auth.equals(store.auth)
                 && imported.equals(store.imported)
+                && tokenUses.equals(store.tokenUses)
                 && revision() == store.revision()
                 && oldest().keys().equals(store.oldest().keys())
                 && changes().equals(store.changes());

@@ -161,6 +161,9 @@ public final class StoreRegistrar implements KryoRegistrar {
         /** Takes the place of the position, which is never negative. */
         private static final long EXTENDED = -1;
 
+        /** Announces the uses of tokens, which precede everything else. Needs protocol version 4. */
+        private static final long WITH_TOKEN_USES = -2;
+
         private final KryoLimits limits;
         private final MessageSerializer<KeyValue> keyValues;
         private final AuthCodec codec;
@@ -173,6 +176,14 @@ public final class StoreRegistrar implements KryoRegistrar {
 
         @Override
         public void write(Kryo kryo, Output output, Store store) {
+            if (!store.tokenUses().isEmpty()) {
+                output.writeVarLong(WITH_TOKEN_USES, true);
+                limits.writeCount(output, store.tokenUses().size());
+                store.tokenUses().forEach((id, usedMillis) -> {
+                    output.writeLong(id);
+                    output.writeLong(usedMillis);
+                });
+            }
             if (!store.auth().equals(AuthState.EMPTY) || !store.imported().equals(ImportProgress.NONE)) {
                 output.writeVarLong(EXTENDED, true);
                 codec.write(output, store.auth());
@@ -241,6 +252,13 @@ public final class StoreRegistrar implements KryoRegistrar {
         @Override
         public Store read(Kryo kryo, Input input, Class<? extends Store> type) {
             long position = input.readVarLong(true);
+            TreePMap<Long, Long> tokenUses = TreePMap.empty();
+            if (position == WITH_TOKEN_USES) {
+                for (int left = limits.readCount(input, 2 * Long.BYTES); left > 0; left--) {
+                    tokenUses = tokenUses.plus(input.readLong(), input.readLong());
+                }
+                position = input.readVarLong(true);
+            }
             AuthState auth = AuthState.EMPTY;
             ImportProgress imported = ImportProgress.NONE;
             if (position == EXTENDED) {
@@ -271,7 +289,15 @@ public final class StoreRegistrar implements KryoRegistrar {
                 revision = revision.after(readAll(input));
                 history = history.append(revision);
             }
-            return new Store(position, timeMillis, compactedRevision, history, leases(input, revision), auth, imported);
+            return new Store(
+                    position,
+                    timeMillis,
+                    compactedRevision,
+                    history,
+                    leases(input, revision),
+                    auth,
+                    imported,
+                    tokenUses);
         }
 
         private TreePMap<Long, Lease> leases(Input input, Revision latest) {

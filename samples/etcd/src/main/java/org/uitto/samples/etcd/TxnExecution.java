@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * Executes one transaction: evaluates all compares, including nested ones, against the initial state, validates the
@@ -23,10 +25,12 @@ import java.util.function.Consumer;
  */
 final class TxnExecution {
     private final Store store;
+    private final RequestBudget budget;
     private final RevisionBuilder builder;
     private final List<RequestOp> changes = new ArrayList<>();
 
-    TxnExecution(Store store) {
+    TxnExecution(Store store, RequestBudget budget) {
+        this.budget = budget;
         this.store = store;
         this.builder = new RevisionBuilder(store);
     }
@@ -43,6 +47,11 @@ final class TxnExecution {
         return execute(choice).setHeader(header()).build();
     }
 
+    /** Returns the response to a request that the leader has accepted at this revision, when the leases may have been others. */
+    TxnResponse repeat(TxnRequest request) {
+        return execute(choose(request)).setHeader(header()).build();
+    }
+
     /** Executes a single put. */
     PutResponse run(PutRequest request) {
         checkLease(request); // Checked first here, unlike in a transaction.
@@ -51,8 +60,21 @@ final class TxnExecution {
     }
 
     /** Returns the executed puts and deletions, in order and without conditions, for the event. */
-    List<RequestOp> changes() {
-        return changes;
+    List<RequestOp> changes(int protocolVersion) {
+        return changes.stream()
+                .map(change -> change.getRequestPut().getIgnoreValue()
+                        ? stored(change.getRequestPut(), protocolVersion)
+                        : change)
+                .toList();
+    }
+
+    /** From protocol version 4 on, the event of a put with {@code ignore_value} does not repeat the value. */
+    private static RequestOp stored(PutRequest put, int protocolVersion) {
+        PutRequest.Builder change = put.toBuilder();
+        return RequestOp.newBuilder()
+                .setRequestPut(
+                        protocolVersion >= ProtocolVersion.FOURTH ? change.clearValue() : change.clearIgnoreValue())
+                .build();
     }
 
     /** Applies the result of {@link #changes} to {@code store}. */
@@ -61,7 +83,8 @@ final class TxnExecution {
         for (RequestOp change : changes) {
             if (change.hasRequestPut()) {
                 PutRequest put = change.getRequestPut();
-                builder.put(put.getKey(), put.getValue(), put.getLease());
+                KeyValue current = builder.keys().get(put.getKey());
+                builder.put(put.getKey(), current, valueOf(put, current), put.getLease());
             } else {
                 DeleteRangeRequest delete = change.getRequestDeleteRange();
                 builder.delete(new KeySpan(delete.getKey(), delete.getRangeEnd()));
@@ -95,7 +118,8 @@ final class TxnExecution {
         return found.stream().allMatch(each -> holds(compare, each));
     }
 
-    private static boolean holds(Compare compare, KeyValue found) {
+    private boolean holds(Compare compare, KeyValue found) {
+        budget.countVisit(compare.getValue());
         int difference = switch (compare.getTarget()) {
             case VERSION -> Long.compare(found.getVersion(), compare.getVersion());
             case CREATE -> Long.compare(found.getCreateRevision(), compare.getCreateRevision());
@@ -162,7 +186,7 @@ final class TxnExecution {
             ResponseOp.Builder result = response.addResponsesBuilder();
             switch (op.getRequestCase()) {
                 case REQUEST_RANGE ->
-                    result.setResponseRange(RangeRequestEvaluator.read(store, builder, op.getRequestRange()));
+                    result.setResponseRange(RangeRequestEvaluator.read(store, builder, op.getRequestRange(), budget));
                 case REQUEST_PUT -> result.setResponsePut(put(op.getRequestPut()));
                 case REQUEST_DELETE_RANGE -> result.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
                 case REQUEST_TXN ->
@@ -177,19 +201,26 @@ final class TxnExecution {
         return ResponseHeader.newBuilder().setRevision(builder.revision()).build();
     }
 
+    private static ByteString valueOf(PutRequest put, @Nullable KeyValue current) {
+        return put.getIgnoreValue() && current != null ? current.getValue() : put.getValue();
+    }
+
     private PutResponse put(PutRequest put) {
         ByteString key = put.getKey();
         KeyValue current = builder.keys().get(key);
-        ByteString value = put.getIgnoreValue() && current != null ? current.getValue() : put.getValue();
+        ByteString value = valueOf(put, current);
         long lease = put.getIgnoreLease() && current != null ? current.getLease() : put.getLease();
         builder.put(key, current, value, lease);
         changes.add(RequestOp.newBuilder()
-                .setRequestPut(
-                        PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
+                .setRequestPut(PutRequest.newBuilder()
+                        .setKey(key)
+                        .setValue(value)
+                        .setIgnoreValue(put.getIgnoreValue())
+                        .setLease(lease))
                 .build());
         PutResponse.Builder response = PutResponse.newBuilder().setHeader(header());
         if (put.getPrevKv() && current != null) {
-            response.setPrevKv(current);
+            response.setPrevKv(budget.countResult(current));
         }
         return response.build();
     }
@@ -205,6 +236,9 @@ final class TxnExecution {
         }
         DeleteRangeResponse.Builder response =
                 DeleteRangeResponse.newBuilder().setHeader(header()).setDeleted(deleted.size());
-        return delete.getPrevKv() ? response.addAllPrevKvs(deleted).build() : response.build();
+        if (delete.getPrevKv()) {
+            deleted.forEach(each -> response.addPrevKvs(budget.countResult(each)));
+        }
+        return response.build();
     }
 }

@@ -8,6 +8,7 @@ import com.ibm.etcd.api.WatchCreateRequest.FilterType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One watch and its position. It reads changes directly from the state, so it is independent of other watches and
@@ -20,6 +21,7 @@ final class Watcher {
     private final long id;
     private final KeySpan span;
     private final WatchCreateRequest request;
+    private final Set<FilterType> filters;
     private long nextRevision;
 
     /** @param nextRevision the first revision to report */
@@ -29,6 +31,7 @@ final class Watcher {
         ByteString first = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[1]) : request.getKey();
         this.span = new KeySpan(first, request.getRangeEnd());
         this.request = request;
+        this.filters = Set.copyOf(request.getFiltersList());
         this.nextRevision = nextRevision;
     }
 
@@ -116,7 +119,7 @@ final class Watcher {
     }
 
     private boolean isFiltered(KeyValue change) {
-        return request.getFiltersList().contains(Revision.isDeletion(change) ? FilterType.NODELETE : FilterType.NOPUT);
+        return filters.contains(Revision.isDeletion(change) ? FilterType.NODELETE : FilterType.NOPUT);
     }
 
     private Event event(Store state, long revision, KeyValue change) {

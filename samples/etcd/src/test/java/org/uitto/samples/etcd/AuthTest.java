@@ -24,6 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -231,5 +234,40 @@ class AuthTest {
             client.getLeaseClient().revoke(lease).get();
             assertEquals(0, client.getKVClient().get(key).get().getCount());
         }
+    }
+
+    @Test
+    void aSnapshotHasTheUsesOfTokensThatHaveNotExpired() {
+        Store state = Store.EMPTY
+                .withTokenUses(List.of(1L, -2L), 100, 50)
+                .withTokenUses(List.of(-2L), 120, 50)
+                .withTokenUses(List.of(3L), 150, 50);
+        Serialization serialization = SerializationExtension.get(etcd.system());
+
+        var serializer = serialization.findSerializerFor(state);
+        Store read = (Store) serialization
+                .deserialize(
+                        serializer.toBinary(state), serializer.identifier(), Serializers.manifestFor(serializer, state))
+                .get();
+
+        assertEquals(Map.of(-2L, 120L, 3L, 150L), read.tokenUses());
+        assertEquals(state, read);
+    }
+
+    @Test
+    void largePreviousValuesNeedReadPermission() {
+        for (int i = 0; i < 5; i++) {
+            root.ok("kv/put", "{'key':<a/large/" + i + ">,'value':<" + "x".repeat(1_000_000) + ">}");
+        }
+        String delete = "{'key':<a/large/>,'range_end':<a/large0>,'prev_kv':true}";
+
+        assertEquals(DENIED, anonymous.login("will", "secret").error("kv/deleterange", delete));
+        assertEquals(
+                5,
+                anonymous
+                        .login("ann", "secret")
+                        .ok("kv/deleterange", delete)
+                        .path("prev_kvs")
+                        .size());
     }
 }

@@ -6,14 +6,25 @@ import static org.uitto.samples.etcd.Requests.all;
 import static org.uitto.samples.etcd.Requests.delete;
 import static org.uitto.samples.etcd.Requests.put;
 
+import com.ibm.etcd.api.Compare;
+import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
 import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
+import scala.Function0;
+import scala.concurrent.BlockContext;
+import scala.concurrent.CanAwait;
 
 /** The size limits of the store and its history. */
 class LimitsTest {
@@ -134,5 +145,76 @@ class LimitsTest {
         }
 
         assertEquals(-1, state.compactedRevision());
+    }
+
+    @Test
+    void refusesATransactionThatScansTheStoreThousandsOfTimes() {
+        var store = store(new Limits(100, 1 << 20, 1 << 30));
+        Store state = write(
+                        store,
+                        Store.EMPTY,
+                        all(IntStream.range(0, 3_000)
+                                .mapToObj(i -> put("k" + i, ""))
+                                .toArray(RequestOp[]::new)))
+                .state();
+        Compare exists = Compare.newBuilder()
+                .setKey(Requests.bytes("k"))
+                .setRangeEnd(Requests.bytes("l"))
+                .setResult(Compare.CompareResult.GREATER)
+                .build();
+        RequestOp.Builder filtered = Requests.range("k", "l", 0).toBuilder();
+        filtered.getRequestRangeBuilder().setMinModRevision(9);
+
+        for (TxnRequest.Builder scans : List.of(
+                TxnRequest.newBuilder().addAllCompare(Collections.nCopies(64, exists)),
+                TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(64, filtered.build())))) {
+            TxnRequest nested = TxnRequest.newBuilder()
+                    .addAllSuccess(Collections.nCopies(64, Requests.nested(scans.build())))
+                    .build();
+            assertTrue(write(store, state, scans.build()).reply() instanceof RevisionedStore.Executed);
+            assertEquals(
+                    new RevisionedStore.Refused(EtcdError.REQUEST_TOO_LARGE),
+                    write(store, state, nested).reply());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void anIgnoredValueIsLoggedOnlyBeforeProtocolVersion4(int version) {
+        Store state = TxnExecution.replay(Store.EMPTY, List.of(put("k", VALUE)));
+        TxnExecution transaction = new TxnExecution(state, RequestBudget.onLeader(state));
+        transaction.run(
+                put("k", "").getRequestPut().toBuilder().setIgnoreValue(true).build());
+
+        List<RequestOp> changes = transaction.changes(version);
+
+        assertEquals(
+                version < 4 ? VALUE : "",
+                changes.get(0).getRequestPut().getValue().toStringUtf8());
+        assertEquals(TxnExecution.replay(state, List.of(put("k", VALUE))), TxnExecution.replay(state, changes));
+    }
+
+    @Test
+    void deletingAndCompactingManyKeysReleasesTheEventLoop() {
+        Store state = TxnExecution.replay(
+                Store.EMPTY,
+                IntStream.range(0, 10_000).mapToObj(i -> put("k" + i, "")).toList());
+        AtomicBoolean isReleased = new AtomicBoolean();
+        BlockContext loop = new BlockContext() {
+            @Override
+            public <T> T blockOn(Function0<T> task, CanAwait permission) {
+                isReleased.set(true);
+                return task.apply();
+            }
+        };
+
+        for (String end : List.of("k1", "l")) {
+            Store deleted =
+                    BlockContext.withBlockContext(loop, () -> TxnExecution.replay(state, List.of(delete("k", end))));
+            assertEquals(end.equals("l"), isReleased.getAndSet(false));
+            Store later = TxnExecution.replay(deleted, List.of(put("z", "")));
+            BlockContext.withBlockContext(loop, () -> later.compacted(later.revision()));
+            assertEquals(end.equals("l"), isReleased.getAndSet(false));
+        }
     }
 }

@@ -29,8 +29,7 @@ class QuietWatchTest {
     private static final Limits LIMITS = new Limits(40, 1 << 20, 1 << 30);
 
     private boolean isUpgraded;
-    private final Rehearsal<Command, Event, Store> store = Rehearsal.of(
-            new RevisionedStore(LIMITS, ignored -> {}, new ReplicaEnvironment(() -> 0, () -> isUpgraded, floor -> {})));
+    private final Rehearsal<Command, Event, Store> store = Rehearsal.of(behavior());
     private Store state = store.emptyState();
 
     private void write(RequestOp... ops) {
@@ -147,5 +146,11 @@ class QuietWatchTest {
 
         assertTrue(continues("services/", "services0", from));
         assertFalse(continues("jobs/", "jobs0", from));
+    }
+
+    private RevisionedStore behavior() {
+        RevisionedStore behavior = new RevisionedStore(LIMITS, ignored -> {});
+        behavior.useProtocolVersion(() -> isUpgraded ? 3 : 1);
+        return behavior;
     }
 }

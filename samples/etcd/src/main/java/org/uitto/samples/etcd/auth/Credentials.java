@@ -1,6 +1,5 @@
 package org.uitto.samples.etcd.auth;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import javax.naming.NamingException;
@@ -26,13 +25,11 @@ public final class Credentials {
 
     private record Token(String text, Tokens verifier) {}
 
-    private record Identified(ByteString key, Caller caller) {}
-
     private final @Nullable Token token;
     private final @Nullable SSLSession tls;
 
     /** Keeps a token from expiring while its stream is open. */
-    private volatile @Nullable Identified identified;
+    private volatile Tokens.@Nullable Verified identified;
 
     private Credentials(@Nullable Token token, @Nullable SSLSession tls) {
         this.token = token;
@@ -79,11 +76,12 @@ public final class Credentials {
         } else if (token == null) {
             return tls == null ? Caller.ANONYMOUS : new Caller(commonName(tls), 0);
         }
-        Identified known = identified;
+        Tokens.Verified known = identified;
         if (known == null || !known.key().equals(state.tokenKey())) {
-            known = new Identified(state.tokenKey(), token.verifier().verify(token.text(), state.tokenKey()));
+            known = token.verifier().verify(token.text(), state.tokenKey());
             identified = known;
         }
+        token.verifier().onUse(token.text());
         return known.caller();
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
@@ -13,13 +14,18 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Issues and verifies the tokens of one node. A token is signed with the replicated key, so every node can verify it. As in etcd, it expires
- * on a node once its TTL has passed both since it was issued and since it was last used there. Thread-safe.
+ * Issues and verifies the tokens of one node. A token is signed with the replicated key, so every node can verify it. It expires once
+ * its TTL has passed since it was issued, since it was last used on this node, and since any node last reported its use. Thread-safe.
  */
 public final class Tokens {
     private static final int KEY_BYTES = 32;
@@ -27,14 +33,24 @@ public final class Tokens {
     private static final int MAX_REMEMBERED = 100_000;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private record Verified(ByteString key, Caller caller) {}
+    /** The maximum number of times per TTL that the use of a token is reported. */
+    private static final int REPORTS_PER_TTL = 10;
+
+    /** A token with a valid signature, whose first bytes are its {@code id}. */
+    record Verified(ByteString key, Caller caller, long id, long issuedMillis) {}
 
     private final Duration ttl;
     private final LongSupplier clockMillis;
     private final Cache<String, Verified> inUse;
+    private final Supplier<Map<Long, Long>> reportedUses;
+    private final Set<Long> unreported = ConcurrentHashMap.newKeySet();
 
-    /** @param clockMillis the time since the epoch */
-    public Tokens(Duration ttl, LongSupplier clockMillis) {
+    /**
+     * @param clockMillis the time since the epoch
+     * @param reportedUses the replicated time of each token's last use, by id
+     */
+    public Tokens(Duration ttl, LongSupplier clockMillis, Supplier<Map<Long, Long>> reportedUses) {
+        this.reportedUses = reportedUses;
         this.ttl = ttl;
         this.clockMillis = clockMillis;
         this.inUse = CacheBuilder.newBuilder()
@@ -68,20 +84,46 @@ public final class Tokens {
     }
 
     /**
-     * Returns the owner of {@code token}. {@link Access#of} checks whether its password has changed since.
+     * Verifies {@code token}. {@link Access#of} checks whether its owner's password has changed since.
      *
      * @throws AuthError.Denial if the token has expired or was not signed with {@code key}
      */
-    Caller verify(String token, ByteString key) {
+    Verified verify(String token, ByteString key) {
         Verified known = inUse.getIfPresent(token);
         if (known == null || !known.key().equals(key)) {
-            known = new Verified(key, decode(token, key).orElseThrow(AuthError.INVALID_TOKEN::denial));
+            known = decode(token, key)
+                    .filter(signed -> idleMillis(signed) < ttl.toMillis())
+                    .orElseThrow(AuthError.INVALID_TOKEN::denial);
             inUse.put(token, known);
         }
-        return known.caller();
+        return known;
     }
 
-    private Optional<Caller> decode(String token, ByteString key) {
+    /** Records a request with {@code token}, unless that has expired while its stream was idle. */
+    void onUse(String token) {
+        Verified known = inUse.getIfPresent(token);
+        if (known != null && idleMillis(known) >= ttl.toMillis() / REPORTS_PER_TTL) {
+            unreported.add(known.id());
+        }
+    }
+
+    private long idleMillis(Verified token) {
+        return clockMillis.getAsLong() - reportedUses.get().getOrDefault(token.id(), token.issuedMillis());
+    }
+
+    /** Returns the interval at which to call {@link #takeUnreported}. */
+    public Duration reportInterval() {
+        return Comparators.min(Duration.ofSeconds(1), ttl.dividedBy(REPORTS_PER_TTL));
+    }
+
+    /** Removes and returns the ids of the tokens whose use the other nodes should learn of. */
+    public List<Long> takeUnreported() {
+        List<Long> ids = unreported.stream().limit(MAX_REMEMBERED).toList();
+        ids.forEach(unreported::remove);
+        return ids;
+    }
+
+    private Optional<Verified> decode(String token, ByteString key) {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(token);
@@ -94,11 +136,10 @@ public final class Tokens {
             return Optional.empty();
         }
         ByteBuffer fields = ByteBuffer.wrap(bytes, 0, signed);
-        long ageMillis = clockMillis.getAsLong() - fields.getLong();
+        long issuedMillis = fields.getLong();
         long passwordRevision = fields.getLong();
-        return ageMillis >= ttl.toMillis()
-                ? Optional.empty()
-                : Optional.of(new Caller(UTF_8.decode(fields).toString(), passwordRevision));
+        Caller caller = new Caller(UTF_8.decode(fields).toString(), passwordRevision);
+        return Optional.of(new Verified(key, caller, ByteBuffer.wrap(bytes).getLong(signed), issuedMillis));
     }
 
     private static byte[] sign(ByteString key, byte[] bytes, int length) {

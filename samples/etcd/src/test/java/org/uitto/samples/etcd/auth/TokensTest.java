@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
@@ -16,8 +20,9 @@ class TokensTest {
             .applyTo(new AuthState(1, KEY, TreePMap.empty(), TreePMap.empty()));
 
     private final AtomicLong nowMillis = new AtomicLong(1_800_000_000_000L);
-    private final Tokens here = new Tokens(TTL, nowMillis::get);
-    private final Tokens elsewhere = new Tokens(TTL, nowMillis::get);
+    private final Map<Long, Long> reported = new HashMap<>();
+    private final Tokens here = new Tokens(TTL, nowMillis::get, () -> reported);
+    private final Tokens elsewhere = new Tokens(TTL, nowMillis::get, () -> reported);
 
     private static void assertInvalid(Tokens tokens, String token, ByteString key) {
         assertEquals(
@@ -28,15 +33,17 @@ class TokensTest {
 
     @Test
     void anotherNodeAcceptsAToken() {
-        assertEquals(new Caller("änn", 2), elsewhere.verify(here.issue(STATE, "änn"), KEY));
+        assertEquals(
+                new Caller("änn", 2),
+                elsewhere.verify(here.issue(STATE, "änn"), KEY).caller());
     }
 
     @Test
-    void aTokenExpiresOnlyWhereItIsNotUsed() {
+    void withoutReportsATokenExpiresWhereItIsNotUsed() {
         String token = here.issue(STATE, "änn");
         for (int i = 0; i < 5; i++) {
             nowMillis.addAndGet(TTL.toMillis() - 1);
-            assertEquals("änn", here.verify(token, KEY).user());
+            assertEquals("änn", here.verify(token, KEY).caller().user());
         }
 
         assertInvalid(elsewhere, token, KEY);
@@ -56,5 +63,30 @@ class TokensTest {
             assertInvalid(
                     here, token.substring(0, i) + (token.charAt(i) == 'A' ? 'B' : 'A') + token.substring(i + 1), KEY);
         }
+    }
+
+    @Test
+    void theRequestsOfOneStreamKeepATokenValidOnAllNodes() {
+        String token = here.issue(STATE, "änn");
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        Credentials stream = Credentials.of(headers, here, null);
+        int reportCount = 0;
+        for (int second = 0; second < 2 * TTL.toSeconds(); second++) {
+            nowMillis.addAndGet(1_000);
+            stream.caller(STATE);
+            for (long id : here.takeUnreported()) {
+                reported.put(id, nowMillis.get());
+                reportCount++;
+            }
+        }
+        assertEquals(20, reportCount);
+        assertEquals("änn", elsewhere.verify(token, KEY).caller().user());
+
+        nowMillis.addAndGet(TTL.toMillis());
+
+        assertEquals("änn", stream.caller(STATE).user());
+        assertEquals(List.of(), here.takeUnreported(), "an expired token is not renewed");
+        assertInvalid(elsewhere, token, KEY);
     }
 }

@@ -30,7 +30,8 @@ command -v etcdctl > /dev/null || missing+=(etcd-client)
 command -v etcd > /dev/null || missing+=(etcd-server)
 command -v patroni > /dev/null || missing+=(patroni)
 /usr/bin/python3 -c 'import etcd3' 2> /dev/null || missing+=(python3-etcd3)
-# The tests of the Redis service use ioredis and BullMQ from npm.
+# The tests of the Redis service use ioredis and BullMQ from npm, and compare the replies with those of a real Redis.
+command -v redis-server > /dev/null || missing+=(redis-server)
 command -v npm > /dev/null || missing+=(npm)
 install_missing
 

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.CommandReader;
 import org.uitto.samples.redis.protocol.ProtocolError;
+import org.uitto.samples.redis.protocol.RedisError;
 
 /** Reads Redis commands. The result must not depend on how the network splits the bytes. */
 public final class RespFuzzTarget implements FuzzTarget {
@@ -48,7 +49,7 @@ public final class RespFuzzTarget implements FuzzTarget {
                 }
             }
             return new Result(commands, Optional.empty());
-        } catch (ProtocolError e) {
+        } catch (ProtocolError | RedisError e) {
             return new Result(commands, Optional.of(String.valueOf(e.getMessage())));
         }
     }

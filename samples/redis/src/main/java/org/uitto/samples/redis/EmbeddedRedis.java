@@ -56,8 +56,8 @@ public final class EmbeddedRedis implements AutoCloseable {
         RedisSettings own = RedisSettings.of(all);
         InetSocketAddress address = new InetSocketAddress(host, port == 0 ? LoopbackPorts.one() : port);
         String scheme = own.tls().isPresent() ? "rediss://" : "redis://";
-        return new EmbeddedRedis(
-                ServingNode.start("a Redis", all, scheme, address, system -> RedisNode.start(system, own, address)));
+        return new EmbeddedRedis(ServingNode.start(
+                "a Redis", own.withEventLimit(all), scheme, address, system -> RedisNode.start(system, own, address)));
     }
 
     /**

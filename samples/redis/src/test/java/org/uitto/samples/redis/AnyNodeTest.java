@@ -16,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -220,6 +221,30 @@ class AnyNodeTest {
     }
 
     @Test
+    void aFollowerRepliesToPipelinesAsRedisDoes(@TempDir Path folder) throws Exception {
+        PipelineComparison.run(follower().uri(), leader().uri(), folder, LongStream.of(2));
+    }
+
+    @Test
+    void everyNodeCountsTheSubscribersOfAllNodes() {
+        try (RawClient one = new RawClient(leader().uri());
+                RawClient other = new RawClient(follower().uri())) {
+            one.call("SUBSCRIBE", "room");
+            other.pipeline(List.of(List.of("SUBSCRIBE", "room"), List.of("PSUBSCRIBE", "ro*")));
+
+            for (EmbeddedRedis node : nodes) {
+                try (RawClient client = new RawClient(node.uri())) {
+                    assertEquals("[room, 2, hall, 0]", client.call("PUBSUB", "NUMSUB", "room", "hall"));
+                    assertEquals("[room]", client.call("PUBSUB", "CHANNELS", "r*"));
+                    assertEquals("1", client.call("PUBSUB", "NUMPAT"));
+                    assertEquals("3", client.call("PUBLISH", "room", "hello"));
+                    assertEquals("3", client.call("EVAL", "return redis.call('publish', 'room', 'hello')", 0));
+                }
+            }
+        }
+    }
+
+    @Test
     void everyNodeActsAsASentinel() {
         EmbeddedRedis leader = leader();
         for (EmbeddedRedis node : nodes) {
@@ -249,6 +274,7 @@ class AnyNodeTest {
         }
         BlockingQueue<String> switches = subscribe(rest.get(0), "+switch-master");
 
+        BlockingQueue<String> lobby = subscribe(rest.get(1), "lobby");
         nodes.remove(old);
         old.close();
         EmbeddedRedis next = leader();
@@ -258,6 +284,11 @@ class AnyNodeTest {
                 "redis 127.0.0.1 " + old.uri().getPort() + " 127.0.0.1 "
                         + next.uri().getPort(),
                 switches.take());
+        while (!with(next, client -> client.pubsubNumSub("lobby")).equals(Map.of("lobby", 1L))) {
+            TimeUnit.MILLISECONDS.sleep(5);
+        }
+        with(next, client -> client.publish("lobby", "counted"));
+        assertEquals("counted", lobby.take());
         readers.forEach(reader ->
                 assertEquals("[[news, [[2-1, [is, new]]]]]", reader.join().toString()));
     }

@@ -44,7 +44,8 @@ class EmbeddedRedisTest {
 
     @BeforeAll
     void start(@TempDir Path data) {
-        var settings = ConfigFactory.parseString("uitto-redis { password = secret, max-output-bytes = 1 MiB }");
+        var settings = ConfigFactory.parseString(
+                "uitto-redis.max-request-bytes = 8 MiB, uitto-redis { password = secret, max-output-bytes = 1 MiB }");
         redis = EmbeddedRedis.start(settings.withFallback(EmbeddedRedis.single(data)), EmbeddedRedis.LOOPBACK, 0);
     }
 
@@ -221,7 +222,7 @@ class EmbeddedRedisTest {
 
     @Test
     void discardsTheQueueOfAnAbortedTransaction() {
-        String large = "x".repeat(3 * 1024 * 1024);
+        String large = "x".repeat(5 * 1024 * 1024);
         try (Jedis client = client();
                 Jedis other = client()) {
             client.sendCommand(Protocol.Command.MULTI);
@@ -231,7 +232,8 @@ class EmbeddedRedisTest {
             assertFalse(other.clientList().contains("multi=1"));
             var refused = assertThrows(JedisDataException.class, () -> client.sendCommand(Protocol.Command.EXEC));
             assertEquals(
-                    "EXECABORT Transaction discarded because it has more than 5242880 bytes.", refused.getMessage());
+                    "EXECABORT Transaction discarded because it has more than 8388608 bytes (uitto-redis.max-request-bytes).",
+                    refused.getMessage());
 
             client.sendCommand(Protocol.Command.MULTI);
             assertThrows(JedisDataException.class, () -> client.sendCommand(Protocol.Command.GET));

@@ -11,6 +11,7 @@ public final class BatchTimer {
     private static final long MAX_SCRIPT_NANOS = Duration.ofSeconds(3).toNanos();
 
     private static final int MAX_TIMEOUTS = 8;
+    private static final int SLOW_ELEMENTS = 10_000;
 
     private final long startNanos = System.nanoTime();
     private boolean hasReleasedEventLoop;
@@ -21,11 +22,16 @@ public final class BatchTimer {
     BatchTimer() {}
 
     /**
-     * Lets the leader send heartbeats while a slow batch continues. Managed blocking moves the event loop to a new thread, and leaves
+     * Lets the node exchange heartbeats while a slow batch continues. Managed blocking moves the event loop to a new thread, and leaves
      * the current one to the replica. Other dispatchers have further threads anyway.
      */
     public void releaseEventLoopIfSlow() {
-        if (hasReleasedEventLoop || System.nanoTime() - startNanos < SLOW_NANOS) {
+        expectWork(0);
+    }
+
+    /** Also releases the event loop ahead of uninterrupted work on this many elements, if that may be slow. */
+    void expectWork(long elements) {
+        if (hasReleasedEventLoop || (elements < SLOW_ELEMENTS && System.nanoTime() - startNanos < SLOW_NANOS)) {
             return;
         }
         try {
@@ -38,10 +44,20 @@ public final class BatchTimer {
     /** Throws a {@link RedisError} if the earlier scripts have used up the batch's time. */
     public void checkMayStartScript() {
         if (scriptNanos >= MAX_SCRIPT_NANOS || timeouts >= MAX_TIMEOUTS) {
-            refusals++;
-            throw new RedisError("BUSY The script was not run, because those that were sent with it took too long."
+            throw refuse("BUSY The script was not run, because those that were sent with it took too long."
                     + " Try again, with fewer scripts in one pipeline or transaction.");
         }
+    }
+
+    /** Returns the error for a limit that aborts a whole transaction. */
+    RedisError refuse(String text) {
+        refusals++;
+        return new RedisError(text);
+    }
+
+    /** Returns whether scripts have made the batch slow, although none of them has timed out. */
+    public boolean hasSlowScripts() {
+        return scriptNanos >= SLOW_NANOS && timeouts == 0;
     }
 
     /** Adds the elapsed time of compiling or running a script. */
@@ -58,7 +74,7 @@ public final class BatchTimer {
         return scriptNanos;
     }
 
-    /** Returns the number of scripts that {@link #checkMayStartScript} has refused. */
+    /** Returns the number of calls of {@link #refuse}. */
     int refusals() {
         return refusals;
     }

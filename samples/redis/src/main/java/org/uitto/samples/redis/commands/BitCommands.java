@@ -6,7 +6,6 @@ import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.protocol.StringValue;
-import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.RedisString;
 
 /** The bitmap commands. Bits are numbered from the most significant bit of each byte. */
@@ -136,22 +135,21 @@ final class BitCommands {
         List<StringValue> sources = call.args().subList(3, call.count()).stream()
                 .map(key -> RedisString.partsOf(call.get(key, RedisString.class)))
                 .toList();
-        byte[] result =
-                new byte[sources.stream().mapToInt(StringValue::length).max().orElse(0)];
+        int length = sources.stream().mapToInt(StringValue::length).max().orElse(0);
+        call.budget().reserve(length);
+        byte[] result = new byte[length];
+        boolean isAnd = call.is(1, "AND");
+        boolean isOr = call.is(1, "OR");
         for (int i = 0; i < result.length; i++) {
+            call.budget().step(sources.size());
             int combined = byteAt(sources.get(0), i);
-            for (StringValue source : sources.subList(1, sources.size())) {
-                int next = byteAt(source, i);
-                combined = call.is(1, "AND") ? combined & next : call.is(1, "OR") ? combined | next : combined ^ next;
+            for (int source = 1; source < sources.size(); source++) {
+                int next = byteAt(sources.get(source), i);
+                combined = isAnd ? combined & next : isOr ? combined | next : combined ^ next;
             }
             result[i] = (byte) (isNot ? ~combined : combined);
         }
-        if (result.length == 0) {
-            call.remove(call.arg(2));
-        } else {
-            call.put(call.arg(2), new RedisString(Bytes.wrap(result)), Keyspace.NEVER);
-        }
-        return Reply.of(result.length);
+        return call.store(call.arg(2), new RedisString(Bytes.wrap(result)), length);
     }
 
     static int byteAt(StringValue bytes, int index) {

@@ -3,6 +3,7 @@ package org.uitto.samples.redis.commands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Numbers;
@@ -17,6 +18,12 @@ import org.uitto.samples.redis.types.Value;
 
 /** One command invocation: its arguments and its view of the keyspace. A command must not depend on anything else. */
 public final class CommandInvocation {
+    /** The commands that visit every element of their keys. */
+    private static final Pattern READS_ALL = Pattern.compile("sort.*|[sz](union|inter|diff).*");
+
+    /** The size of a value above which any range of its elements may be slow. For all elements, it is 16 times lower. */
+    private static final long LARGE_BYTES = 4 * 1024 * 1024;
+
     private final ExecutionContext context;
     private final Command command;
     private final boolean hasWaited;
@@ -39,6 +46,14 @@ public final class CommandInvocation {
     /** Returns the context, for a command that runs other commands. */
     public ExecutionContext context() {
         return context;
+    }
+
+    RequestBudget budget() {
+        return context.budget();
+    }
+
+    Glob glob(Bytes pattern) {
+        return new Glob(pattern, budget());
     }
 
     /** Returns the name of the command, in lower case. */
@@ -114,6 +129,9 @@ public final class CommandInvocation {
     /** Returns the entry of {@code key}, of any type; null if it is missing or expired. */
     Keyspace.@Nullable Entry entry(Bytes key) {
         Keyspace.Entry entry = database().entry(key, nowMillis());
+        if (entry != null && mayBeSlowOn(entry.value().bytes())) {
+            context.timer().expectWork(entry.value().bytes());
+        }
         if (countsLookups() && !key.equals(lastRead)) {
             lastRead = key;
             context.environment().onLookup(entry != null);
@@ -122,6 +140,12 @@ public final class CommandInvocation {
             }
         }
         return entry;
+    }
+
+    private boolean mayBeSlowOn(long valueBytes) {
+        return valueBytes > LARGE_BYTES
+                ? !command.has(Command.Flag.FAST) || (count() > 2 && name().contains("pop"))
+                : valueBytes > LARGE_BYTES / 16 && READS_ALL.matcher(name()).matches();
     }
 
     /** Returns whether the command reads the keys that it looks up, as {@code GET} and {@code GETDEL} do. */
@@ -191,6 +215,12 @@ public final class CommandInvocation {
         if (accesses != null) {
             record(KeyspaceNotifier.Kind.WRITTEN, key, before, context.entry(key));
         }
+    }
+
+    /** Replaces {@code key} with a result of {@code size} elements, or removes it if there are none. Returns the size. */
+    Reply store(Bytes key, Value result, int size) {
+        put(key, result, size == 0 ? nowMillis() : Keyspace.NEVER);
+        return Reply.of(size);
     }
 
     /** Removes {@code key} and returns whether it existed. */

@@ -49,6 +49,11 @@ public final class CommandTable {
         add(name, arity, flags, 1, 1, 1, body);
     }
 
+    /** Adds a command that has no key at a fixed position. */
+    public void addUnkeyed(String name, int arity, String flags, Command.Body body) {
+        add(name, arity, flags, 0, 0, 0, body);
+    }
+
     public void add(String name, int arity, String flags, int firstKey, int lastKey, int step, Command.Body body) {
         Command command = Command.of(name, arity, flags, firstKey, lastKey, step, body);
         byName.put(name, command);

@@ -35,13 +35,14 @@ final class CommonSubsequence {
     private final int width;
     private final int[] lengths;
 
-    private CommonSubsequence(Bytes one, Bytes other) {
+    private CommonSubsequence(Bytes one, Bytes other, RequestBudget budget) {
         this.one = one;
         this.other = other;
         this.width = other.length() + 1;
         if ((one.length() + 1L) * width > MAX_CELLS) {
             throw new RedisError("ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
         }
+        budget.reserve((one.length() + 1L) * width * Integer.BYTES);
         this.lengths = new int[(one.length() + 1) * width];
         for (int i = 1; i <= one.length(); i++) {
             for (int j = 1; j < width; j++) {
@@ -73,7 +74,7 @@ final class CommonSubsequence {
         if (wantsLength && wantsMatches) {
             throw new RedisError("ERR If you want both the length and indexes, please just use IDX.");
         }
-        CommonSubsequence common = new CommonSubsequence(text(call, 1), text(call, 2));
+        CommonSubsequence common = new CommonSubsequence(text(call, 1), text(call, 2), call.budget());
         int length = common.lengths[common.lengths.length - 1];
         if (wantsLength) {
             return Reply.of(length);

@@ -18,27 +18,21 @@ public final class DatabaseCommands {
     private DatabaseCommands() {}
 
     static void addTo(CommandTable all) {
-        all.add(SELECT, 2, "loading stale fast", 0, 0, 0, call -> {
+        all.addUnkeyed(SELECT, 2, "loading stale fast", call -> {
             call.context().select(number(call, 1));
             return Reply.OK;
         });
         all.add("move", 3, "write fast", DatabaseCommands::move);
-        all.add("swapdb", 3, "write fast", 0, 0, 0, DatabaseCommands::swap);
-        all.add(
+        all.addUnkeyed("swapdb", 3, "write fast", DatabaseCommands::swap);
+        all.addUnkeyed(
                 "flushall",
                 -1,
                 "write",
-                0,
-                0,
-                0,
                 call -> flush(call, call.keyspace().isEmpty(), call.keyspace().cleared()));
-        all.add(
+        all.addUnkeyed(
                 "flushdb",
                 -1,
                 "write",
-                0,
-                0,
-                0,
                 call -> flush(
                         call,
                         call.database().entries().isEmpty(),

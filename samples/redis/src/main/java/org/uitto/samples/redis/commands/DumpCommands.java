@@ -114,10 +114,18 @@ final class DumpCommands {
                 || checksum(dump.slice(0, end + 2)) != new DumpReader(dump.slice(end + 2, dump.length())).fixed()) {
             throw new RedisError("ERR DUMP payload version or checksum are wrong");
         }
+        Input input = new Input(dump.shared(), 2, Math.max(0, end - 2)) {
+            @Override
+            public byte[] readBytes(int length) {
+                call.budget().reserve(RequestBudget.ELEMENT_BYTES);
+                return super.readBytes(length);
+            }
+        };
+        int refusals = call.context().timer().refusals();
         try {
             Value value = dump.at(0) == OWN_TYPE
-                    ? RedisType.of(dump.at(1)).read(new Input(dump.shared(), 2, end - 2))
-                    : new RdbDecoder(call).read(new DumpReader(dump.slice(0, end)));
+                    ? RedisType.of(dump.at(1)).read(input)
+                    : new RdbDecoder(call).read(new DumpReader(dump.slice(0, end), call.budget()::reserve));
             if (value.bytes() == 0 && !(value instanceof RedisString) && !(value instanceof Stream)) {
                 throw new IllegalArgumentException("The DUMP payload contains an empty collection, which is invalid");
             } else if (value instanceof RedisSortedSet set
@@ -130,7 +138,7 @@ final class DumpCommands {
                 | IllegalArgumentException
                 | IndexOutOfBoundsException
                 | RedisError e) {
-            throw new RedisError("ERR Bad data format");
+            throw call.context().timer().refusals() == refusals ? new RedisError("ERR Bad data format") : e;
         }
     }
 

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.uitto.samples.redis.protocol.Bytes;
 
 /** Reads the primitives of Redis' RDB format: lengths, strings and listpacks. */
@@ -12,9 +13,16 @@ final class DumpReader {
     private static final int END = 0xff;
 
     private final ByteBuffer bytes;
+    private final LongConsumer onAllocate;
 
     /** Creates a reader. Its methods throw {@link java.nio.BufferUnderflowException} on truncated input. */
     DumpReader(Bytes bytes) {
+        this(bytes, length -> {});
+    }
+
+    /** @param onAllocate gets the estimated size of each string before it is allocated */
+    DumpReader(Bytes bytes, LongConsumer onAllocate) {
+        this.onAllocate = onAllocate;
         this.bytes = ByteBuffer.wrap(bytes.shared()).order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -62,6 +70,7 @@ final class DumpReader {
     }
 
     Bytes string() {
+        onAllocate.accept(RequestBudget.ELEMENT_BYTES);
         int first = bytes.get(bytes.position()) & 0xff;
         if (first >> 6 != 3) {
             return raw(count());
@@ -89,10 +98,11 @@ final class DumpReader {
     }
 
     /** Decompresses LZF: literal runs and back references. */
-    private static Bytes decompress(Bytes packed, long length) {
+    private Bytes decompress(Bytes packed, long length) {
         if (length < 0 || length > Math.min(packed.length() * 300L, StringCommands.MAX_BYTES)) {
             throw new IllegalArgumentException("Invalid uncompressed length");
         }
+        onAllocate.accept(length);
         byte[] all = new byte[(int) length];
         int to = 0;
         for (int from = 0; from < packed.length(); ) {
@@ -114,12 +124,14 @@ final class DumpReader {
     }
 
     /** Returns the elements of a listpack, with integers as text. */
-    static List<Bytes> listpack(Bytes packed) {
+    static List<Bytes> listpack(Bytes packed, RequestBudget budget) {
         DumpReader reader = new DumpReader(packed);
         reader.raw(PACKED_HEADER_BYTES);
         List<Bytes> all = new ArrayList<>();
         while ((reader.bytes.get(reader.bytes.position()) & 0xff) != END) {
             int start = reader.bytes.position();
+            budget.reserve(RequestBudget.ELEMENT_BYTES);
+            budget.step(1);
             all.add(reader.listpackElement());
             int size = reader.bytes.position() - start;
             reader.raw(size < 128 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : size < 268_435_455 ? 4 : 5);

@@ -25,6 +25,11 @@ public interface Environment {
         return false;
     }
 
+    /** Returns the subscriptions that the nodes have reported. */
+    default SubscriptionRegistry subscriptions() {
+        return new SubscriptionRegistry();
+    }
+
     /** Reports that a key was written in a way that {@code WATCH} detects, by the change with this number. */
     default void onWritten(DatabaseKey key, long change) {}
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyWriter;
 import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.PubSubBacklog;
@@ -32,7 +33,7 @@ public final class ExecutionContext {
      */
     public record Change(int number, boolean hasWaited, int database, List<Bytes> arguments) {}
 
-    private record Savepoint(Keyspace state, int database, int touchedCount, int changeCount) {}
+    private record Savepoint(Keyspace state, int database, int touchedCount, int changeCount, long loggedBytes) {}
 
     /** The commands that write only a stream's metadata and consumer groups, which {@code WATCH} ignores. */
     private static final Set<String> IGNORED_BY_WATCH = Set.of(
@@ -53,6 +54,8 @@ public final class ExecutionContext {
     private final Environment environment;
     private final List<Change> changes = new ArrayList<>();
     private final BatchTimer timer = new BatchTimer();
+    private final RequestBudget budget = new RequestBudget(timer);
+    private long loggedBytes;
     private List<DatabaseKey> touched = new ArrayList<>();
     private boolean isCleared;
     private Keyspace state;
@@ -82,17 +85,20 @@ public final class ExecutionContext {
      * and it must change the keyspace only through them. If it throws, their changes are undone.
      */
     public Reply run(List<Bytes> arguments) {
-        timer.releaseEventLoopIfSlow();
+        if (runningCommands == 0) {
+            budget.startRequest();
+        }
         return run(number, false, arguments);
     }
 
-    /** Runs the commands of a transaction. If there is no time left for one of its scripts, none of them has an effect. */
+    /** Runs the commands of a transaction. If it exceeds a limit on time or memory, none of them has an effect. */
     public Reply runAll(List<List<Bytes>> transaction) {
         Savepoint before = savepoint();
+        budget.startRequest();
         int refusals = timer.refusals();
         List<Reply> replies = new ArrayList<>(transaction.size());
         for (List<Bytes> arguments : transaction) {
-            Reply reply = run(arguments);
+            Reply reply = run(number, false, arguments);
             if (timer.refusals() != refusals && reply instanceof Reply.Error busy) {
                 rollBack(before);
                 return new Reply.Error("EXECABORT Transaction discarded because of: " + busy.text());
@@ -103,18 +109,20 @@ public final class ExecutionContext {
     }
 
     private Savepoint savepoint() {
-        return new Savepoint(state, database, touched.size(), changes.size());
+        return new Savepoint(state, database, touched.size(), changes.size(), loggedBytes);
     }
 
     private void rollBack(Savepoint to) {
         state = to.state;
         database = to.database;
+        loggedBytes = to.loggedBytes;
         touched.subList(to.touchedCount, touched.size()).clear();
         changes.subList(to.changeCount, changes.size()).clear();
     }
 
     /** Retries a command that blocked in {@code inDatabase}. */
     public Reply retry(int inDatabase, List<Bytes> arguments) {
+        budget.startRequest();
         int selected = database;
         database = inDatabase;
         Reply reply = run(number, true, arguments);
@@ -126,6 +134,7 @@ public final class ExecutionContext {
     public void replay(Change change) {
         Keyspace before = state;
         database = change.database;
+        budget.startRequest();
         run(change.number, change.hasWaited, change.arguments);
         if (state == before) {
             throw new IllegalStateException(
@@ -137,22 +146,36 @@ public final class ExecutionContext {
     private Reply run(int at, boolean hasWaited, List<Bytes> arguments) {
         number = at + 1;
         Savepoint before = savepoint();
+        long reservedBytes = budget.reservedBytes();
         runningCommands++;
         try {
+            budget.checkTime();
+            long argumentBytes = 0;
+            for (Bytes argument : arguments) {
+                argumentBytes += argument.length() + (long) Integer.BYTES;
+            }
+            timer.expectWork(arguments.size() + argumentBytes / RequestBudget.ELEMENT_BYTES);
             Command command = commands.of(arguments);
             CommandInvocation call = new CommandInvocation(this, command, hasWaited, arguments);
             Reply reply = command.body().run(call);
-            if (number != at + 1) { // It ran nested commands.
+            boolean hasNestedCommands = number != at + 1;
+            if (hasNestedCommands) {
                 database = before.database;
-                return reply;
             } else if (!(reply instanceof Reply.Waiting)) {
                 call.publishNotifications();
             }
-            if (state != before.state) {
+            if (state != before.state && !hasNestedCommands) {
                 changes.add(new Change(at, hasWaited, before.database, arguments));
+                loggedBytes += argumentBytes;
+            }
+            budget.release(reservedBytes);
+            if (!isInScript()) { // A script has its own limit for what it keeps.
+                budget.reserve(ReplyWriter.estimateBytes(reply)
+                        + Math.max(state.bytes() - before.state.bytes(), loggedBytes - before.loggedBytes));
             }
             return reply;
-        } catch (RuntimeException failure) { // The failure is the same on every replica, so none needs to stop.
+        } catch (RuntimeException failure) { // A failed command is not logged, so no replica needs to stop.
+            budget.release(reservedBytes);
             rollBack(before);
             return failure instanceof RedisError refusal
                     ? refusal.reply()
@@ -173,6 +196,15 @@ public final class ExecutionContext {
 
     public BatchTimer timer() {
         return timer;
+    }
+
+    public RequestBudget budget() {
+        return budget;
+    }
+
+    /** Returns the approximate size of the {@link #changes} in the log. */
+    public long loggedBytes() {
+        return loggedBytes;
     }
 
     public Keyspace state() {

@@ -1,13 +1,23 @@
 package org.uitto.samples.redis.commands;
 
+import java.time.Duration;
 import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.RedisError;
 
 /** A Redis glob pattern: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a]}, and backslash escapes. */
 public final class Glob {
-    private final Bytes pattern;
 
+    private final Bytes pattern;
+    private final RequestBudget budget;
+
+    /** Creates a pattern that throws a {@link RedisError} once its matches have taken 5 s. */
     public Glob(Bytes pattern) {
+        this(pattern, new RequestBudget(new BatchTimer()).limit(Duration.ofSeconds(5), 0));
+    }
+
+    Glob(Bytes pattern, RequestBudget budget) {
         this.pattern = pattern;
+        this.budget = budget;
     }
 
     /** Matches in O(pattern length * text length), because only the last star is backtracked. */
@@ -17,6 +27,7 @@ public final class Glob {
         int star = -1;
         int triedAt = 0;
         while (t < text.length()) {
+            budget.step(1);
             if (p < pattern.length() && pattern.at(p) == '*') {
                 star = p++;
                 triedAt = t;
@@ -31,6 +42,7 @@ public final class Glob {
             }
         }
         while (p < pattern.length() && pattern.at(p) == '*') {
+            budget.step(1);
             p++;
         }
         return p == pattern.length();
@@ -67,6 +79,7 @@ public final class Glob {
         boolean isIn = false;
         int at = isInverted ? start + 1 : start;
         while (at < pattern.length() && pattern.at(at) != ']') {
+            budget.step(1);
             if (isEscape(at)) {
                 isIn |= pattern.at(at + 1) == character;
                 at += 2;

@@ -39,13 +39,14 @@ public final class InternalCommands {
     private InternalCommands() {}
 
     static void addTo(CommandTable all) {
-        all.add(PUBLISH, 3, "pubsub loading stale fast", 0, 0, 0, call -> publish(call, 0));
-        all.add(PUBLISH_COUNTED.toString(), 4, "pubsub", 0, 0, 0, call -> publish(call, call.integer(3)));
-        all.add(SET.toString(), -4, "admin", 0, 0, 0, InternalCommands::configSet);
-        all.add(EXPIRE.get(0).toString(), 1, "write", 0, 0, 0, InternalCommands::removeExpired);
-        all.add(FIXED_REPLY.toString(), 2, "noscript", 0, 0, 0, call -> new Reply.Encoded(call.arg(1)));
-        all.add(GROUPS.toString(), 2, "write", 0, 0, 0, InternalCommands::groups);
-        all.add(SCRIPT.toString(), -2, "noscript", 0, 0, 0, InternalCommands::changeScripts);
+        all.addUnkeyed(PUBLISH, 3, "pubsub loading stale fast", InternalCommands::publishAndCount);
+        all.addUnkeyed(PUBLISH_COUNTED.toString(), 4, "pubsub", InternalCommands::publishAndCount);
+        SubscriptionRegistry.addTo(all);
+        all.addUnkeyed(SET.toString(), -4, "admin", InternalCommands::configSet);
+        all.addUnkeyed(EXPIRE.get(0).toString(), 1, "write", InternalCommands::removeExpired);
+        all.addUnkeyed(FIXED_REPLY.toString(), 2, "noscript", call -> new Reply.Encoded(call.arg(1)));
+        all.addUnkeyed(GROUPS.toString(), 2, "write", InternalCommands::groups);
+        all.addUnkeyed(SCRIPT.toString(), -2, "noscript", InternalCommands::changeScripts);
     }
 
     /** Builds the command that caches the script of a {@code SCRIPT LOAD}. */
@@ -103,12 +104,12 @@ public final class InternalCommands {
         return Reply.of(call.integer(1));
     }
 
-    private static Reply publish(CommandInvocation call, long receivers) {
+    private static Reply publishAndCount(CommandInvocation call) {
         call.publish(call.arg(1), call.arg(2));
-        return Reply.of(receivers);
+        return Reply.of(SubscriptionRegistry.of(call).receivers(call));
     }
 
-    /** Builds a {@code PUBLISH} whose reply is the number of subscribers on the publisher's node. */
+    /** Builds a {@code PUBLISH} with the number of subscribers on the publisher's node. */
     public static List<Bytes> publish(List<Bytes> arguments, long receivers) {
         return List.of(PUBLISH_COUNTED, arguments.get(1), arguments.get(2), Bytes.of(receivers));
     }

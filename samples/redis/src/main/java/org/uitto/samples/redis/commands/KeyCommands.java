@@ -31,16 +31,13 @@ final class KeyCommands {
         });
         all.add("renamenx", 3, "write fast", 1, 2, 1, call -> Reply.of(rename(call, true) ? 1 : 0));
         all.add("copy", -3, "write denyoom", 1, 2, 1, KeyCommands::copy);
-        all.add("keys", 2, "readonly", 0, 0, 0, KeyCommands::keys);
-        all.add("scan", -2, "readonly", 0, 0, 0, KeyCommands::scan);
-        all.add("randomkey", 1, "readonly", 0, 0, 0, KeyCommands::randomKey);
-        all.add(
+        all.addUnkeyed("keys", 2, "readonly", KeyCommands::keys);
+        all.addUnkeyed("scan", -2, "readonly", KeyCommands::scan);
+        all.addUnkeyed("randomkey", 1, "readonly", KeyCommands::randomKey);
+        all.addUnkeyed(
                 "dbsize",
                 1,
                 "readonly fast",
-                0,
-                0,
-                0,
                 call -> Reply.of(call.database().entries().size()));
         all.addContainer("memory", "readonly", 2);
         all.addSubcommand("memory", "usage", -3, call -> {
@@ -120,7 +117,7 @@ final class KeyCommands {
     }
 
     private static Reply keys(CommandInvocation call) {
-        Glob pattern = new Glob(call.arg(1));
+        Glob pattern = call.glob(call.arg(1));
         List<Reply> found = new ArrayList<>();
         for (Map.Entry<Bytes, Keyspace.Entry> each : call.database().entries()) {
             if (each.getValue().expiresAtMillis() > call.nowMillis() && pattern.matches(each.getKey())) {

@@ -158,6 +158,7 @@ final class PendingEntryCommands {
                 group = group.delivered(
                         id,
                         new Delivery(consumer, atMillis, count >= 0 ? count : onlyIds ? deliveries : deliveries + 1));
+                call.budget().reserve(onlyIds ? 0 : (long) entry.fields().size() * RequestBudget.ELEMENT_BYTES);
                 claimed.add(onlyIds ? id.reply() : entry.reply());
             }
         }

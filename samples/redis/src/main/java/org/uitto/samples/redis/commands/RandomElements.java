@@ -39,8 +39,12 @@ final class RandomElements {
         } else if (count < -MAX_REPEATED) {
             throw new RedisError("ERR value is out of range");
         }
+        if (count < 0 && !tree.isEmpty()) {
+            call.budget().reserve(-count * (isWithValues ? 2 : 1) * RequestBudget.ELEMENT_BYTES);
+        }
         List<Reply> found = new ArrayList<>();
         for (Map.Entry<Bytes, V> each : of(tree, count, call.random())) {
+            call.budget().step(1);
             found.add(Reply.of(each.getKey()));
             if (isWithValues) {
                 found.add(toReply.apply(each.getValue()));

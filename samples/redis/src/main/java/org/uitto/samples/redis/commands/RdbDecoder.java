@@ -48,22 +48,22 @@ final class RdbDecoder {
                 yield scores;
             }
             case 11 -> set(numbers(dump.string()));
-            case 16 -> hash(DumpReader.listpack(dump.string()));
+            case 16 -> hash(DumpReader.listpack(dump.string(), call.budget()));
             case 17 ->
                 DumpCommands.collect(
                         RedisSortedSet.NONE,
-                        DumpReader.listpack(dump.string()),
+                        DumpReader.listpack(dump.string(), call.budget()),
                         (scores, member, score) -> scores.plus(member, Numbers.real(score), call::setting));
             case 18 -> {
                 List<Bytes> items = new ArrayList<>();
                 for (int left = dump.count(); left > 0; left--) {
                     boolean isPacked = dump.length() == 2;
                     Bytes node = dump.string();
-                    items.addAll(isPacked ? DumpReader.listpack(node) : List.of(node));
+                    items.addAll(isPacked ? DumpReader.listpack(node, call.budget()) : List.of(node));
                 }
                 yield RedisList.of(items);
             }
-            case 20 -> set(DumpReader.listpack(dump.string()));
+            case 20 -> set(DumpReader.listpack(dump.string(), call.budget()));
             case 15, 19, 21 -> stream(dump, type);
             default -> throw new IllegalArgumentException("Unknown RDB type " + type);
         };
@@ -82,11 +82,12 @@ final class RdbDecoder {
     }
 
     /** Returns the members of an intset, whose header gives the element width. */
-    private static List<Bytes> numbers(Bytes packed) {
+    private List<Bytes> numbers(Bytes packed) {
         int size = packed.at(0);
         if (size != Short.BYTES && size != Integer.BYTES && size != Long.BYTES) {
             throw new IllegalArgumentException("Invalid intset width " + size);
         }
+        call.budget().reserve((long) packed.length() / size * RequestBudget.ELEMENT_BYTES);
         List<Bytes> all = new ArrayList<>();
         for (int start = 8; start < packed.length(); start += size) {
             long number = (byte) packed.at(start + size - 1);
@@ -116,7 +117,7 @@ final class RdbDecoder {
         Stream stream = Stream.EMPTY;
         for (int left = dump.count(); left > 0; left--) {
             StreamId first = id(dump.string());
-            stream = withNode(stream, first, DumpReader.listpack(dump.string()));
+            stream = withNode(stream, first, DumpReader.listpack(dump.string(), call.budget()));
         }
         long length = dump.length();
         StreamId last = id(dump);

@@ -38,7 +38,7 @@ public final class Scan {
             } else if (call.is(i, "COUNT")) {
                 count = call.integer(i + 1);
             } else if (call.is(i, "MATCH")) {
-                match = Optional.of(new Glob(call.arg(i + 1)));
+                match = Optional.of(call.glob(call.arg(i + 1)));
             } else if (call.is(i, "TYPE") && cursorAt == 1) {
                 type = Optional.of(call.arg(i + 1));
             } else {
@@ -48,6 +48,7 @@ public final class Scan {
         if (count < 1) {
             throw RedisError.syntax();
         }
+        call.context().timer().expectWork(count);
     }
 
     public static long cursor(Bytes text) {

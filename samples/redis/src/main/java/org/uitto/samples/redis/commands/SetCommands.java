@@ -10,7 +10,6 @@ import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
-import org.uitto.samples.redis.types.Keyspace;
 import org.uitto.samples.redis.types.RedisSet;
 
 /** The set commands. */
@@ -27,26 +26,18 @@ final class SetCommands {
 
     static void addTo(CommandTable all) {
         all.add("sadd", -3, "write denyoom fast", call -> {
-            RedisSet before = members(call, call.arg(1));
+            RedisSet before = members(call);
             return change(call, before, with(before, call.args().subList(2, call.count())));
         });
         all.add("srem", -3, "write fast", call -> {
-            RedisSet before = members(call, call.arg(1));
+            RedisSet before = members(call);
             return change(call, before, without(before, call.args().subList(2, call.count())));
         });
-        all.add(
-                "scard",
-                2,
-                "readonly fast",
-                call -> Reply.of(members(call, call.arg(1)).size()));
-        all.add(
-                "smembers",
-                2,
-                "readonly",
-                call -> toReply(members(call, call.arg(1)).listed()));
-        all.add("sismember", 3, "readonly fast", call -> contains(members(call, call.arg(1)), call.arg(2)));
+        all.add("scard", 2, "readonly fast", call -> Reply.of(members(call).size()));
+        all.add("smembers", 2, "readonly", call -> toReply(members(call).listed()));
+        all.add("sismember", 3, "readonly fast", call -> contains(members(call), call.arg(2)));
         all.add("smismember", -3, "readonly fast", call -> {
-            RedisSet members = members(call, call.arg(1));
+            RedisSet members = members(call);
             return Reply.array(call.args().stream()
                     .skip(2)
                     .map(each -> contains(members, each))
@@ -58,14 +49,13 @@ final class SetCommands {
                 "srandmember",
                 -2,
                 "readonly",
-                call -> RandomElements.reply(call, members(call, call.arg(1)).all(), "", isThere -> Reply.ONE));
+                call -> RandomElements.reply(call, members(call).all(), "", isThere -> Reply.ONE));
         all.add(
                 "sscan",
                 -3,
                 "readonly",
-                call -> new Scan(call, 2)
-                        .of(members(call, call.arg(1)).all(), (member, isThere) -> List.of(Reply.of(member))));
-        all.add("sintercard", -3, "readonly movablekeys", 0, 0, 0, SetCommands::countCommon);
+                call -> new Scan(call, 2).of(members(call).all(), (member, isThere) -> List.of(Reply.of(member))));
+        all.addUnkeyed("sintercard", -3, "readonly movablekeys", SetCommands::countCommon);
         add(all, "sunion", SetOperation.UNION);
         add(all, "sinter", SetOperation.INTERSECTION);
         add(all, "sdiff", SetOperation.DIFFERENCE);
@@ -83,9 +73,12 @@ final class SetCommands {
                         .listed()));
         all.add(name + "store", -3, "write denyoom", 1, -1, 1, call -> {
             RedisSet joined = join(call, operation, call.args().subList(2, call.count()));
-            store(call, call.arg(1), joined);
-            return Reply.of(joined.size());
+            return call.store(call.arg(1), joined, joined.size());
         });
+    }
+
+    private static RedisSet members(CommandInvocation call) {
+        return members(call, call.arg(1));
     }
 
     private static RedisSet members(CommandInvocation call, Bytes key) {
@@ -132,17 +125,8 @@ final class SetCommands {
         }
     }
 
-    /** Stores the set, replacing a value of any type. */
-    private static void store(CommandInvocation call, Bytes key, RedisSet members) {
-        if (members.size() == 0) {
-            call.remove(key);
-        } else {
-            call.put(key, members, Keyspace.NEVER);
-        }
-    }
-
     private static Reply move(CommandInvocation call) {
-        RedisSet from = members(call, call.arg(1));
+        RedisSet from = members(call);
         if (from.size() == 0) {
             return Reply.ZERO;
         }
@@ -162,7 +146,7 @@ final class SetCommands {
             throw RedisError.syntax();
         }
         long count = call.count() == 3 ? SortedSetPopCommands.notNegative(call.arg(2)) : 1;
-        RedisSet before = members(call, call.arg(1));
+        RedisSet before = members(call);
         List<Bytes> popped = RandomElements.of(before.all(), count, call.random()).stream()
                 .map(Map.Entry::getKey)
                 .toList();
@@ -181,11 +165,12 @@ final class SetCommands {
         RedisSet first = sets.remove(0);
         Set<Bytes> joined = new HashSet<>();
         if (operation == SetOperation.INTERSECTION) {
-            joined.addAll(common(first, sets, Long.MAX_VALUE));
+            joined.addAll(common(call, first, sets, Long.MAX_VALUE));
             return RedisSet.of(joined);
         }
         first.all().forEach(each -> joined.add(each.getKey()));
         for (RedisSet set : sets) {
+            call.budget().step(joined.size() + set.bytes());
             if (operation == SetOperation.UNION) {
                 set.all().forEach(each -> joined.add(each.getKey()));
             } else {
@@ -195,12 +180,15 @@ final class SetCommands {
         return RedisSet.of(joined);
     }
 
-    private static List<Bytes> common(RedisSet first, List<RedisSet> others, long max) {
+    private static List<Bytes> common(CommandInvocation call, RedisSet first, List<RedisSet> others, long max) {
         List<RedisSet> sets = new ArrayList<>(others);
         sets.add(first);
         sets.sort(Comparator.comparingInt(RedisSet::size));
         return sets.remove(0).listed().stream()
-                .filter(member -> sets.stream().allMatch(each -> each.contains(member)))
+                .filter(member -> sets.stream().allMatch(each -> {
+                    call.budget().step(1L + member.length());
+                    return each.contains(member);
+                }))
                 .limit(max)
                 .toList();
     }
@@ -223,7 +211,7 @@ final class SetCommands {
         for (Bytes key : call.args().subList(2, optionsAt)) {
             sets.add(members(call, key));
         }
-        return Reply.of(common(sets.remove(0), sets, limit == 0 ? Long.MAX_VALUE : limit)
+        return Reply.of(common(call, sets.remove(0), sets, limit == 0 ? Long.MAX_VALUE : limit)
                 .size());
     }
 }

@@ -99,6 +99,7 @@ public final class SortCommands {
         }
         int start = (int) Math.min(skipped, elements.size());
         int end = (int) (max < 0 ? elements.size() : start + Math.min(max, elements.size() - start));
+        call.budget().reserve((long) (end - start) * getPatterns.size() * RequestBudget.ELEMENT_BYTES);
         List<@Nullable Bytes> found = new ArrayList<>();
         for (Bytes element : elements.subList(start, end)) {
             if (getPatterns.isEmpty()) {
@@ -111,8 +112,9 @@ public final class SortCommands {
                     .map(each -> each == null ? Reply.NULL : Reply.of(each))
                     .toList());
         }
-        store(target, found);
-        return Reply.of(found.size());
+        List<Bytes> items = new ArrayList<>();
+        found.forEach(each -> items.add(each == null ? Bytes.EMPTY : each));
+        return call.store(target, RedisList.of(items), items.size());
     }
 
     private static List<Bytes> elements(Value value) {
@@ -132,11 +134,15 @@ public final class SortCommands {
         List<Weighted> weighted = new ArrayList<>();
         for (Bytes element : elements) {
             Bytes weight = by == null ? element : find(by, element);
+            call.budget().step(weight == null ? 1 : weight.length());
             weighted.add(new Weighted(element, isByText ? 0 : number(weight), isByText ? weight : element));
         }
         Comparator<Weighted> order = Comparator.comparingDouble(Weighted::number)
                 .thenComparing(Weighted::text, Comparator.nullsFirst(Comparator.naturalOrder()));
-        weighted.sort(isBackwards ? order.reversed() : order);
+        weighted.sort((one, other) -> {
+            call.budget().step(1L + (one.text == null ? 0 : one.text.length()));
+            return isBackwards ? order.compare(other, one) : order.compare(one, other);
+        });
         elements.clear();
         weighted.forEach(each -> elements.add(each.element));
     }
@@ -160,6 +166,7 @@ public final class SortCommands {
 
     /** Returns the string or hash field that {@code pattern} names after its star is replaced by {@code element}. */
     private @Nullable Bytes find(Bytes pattern, Bytes element) {
+        call.budget().step(1L + pattern.length() + element.length());
         int star = starIndex(pattern);
         if (star < 0) {
             return null;
@@ -180,15 +187,5 @@ public final class SortCommands {
             return field == null ? null : field.value();
         }
         return entry.value() instanceof RedisString text ? text.content() : null;
-    }
-
-    private void store(Bytes key, List<@Nullable Bytes> found) {
-        if (found.isEmpty()) {
-            call.remove(key);
-        } else {
-            List<Bytes> items = new ArrayList<>();
-            found.forEach(each -> items.add(each == null ? Bytes.EMPTY : each));
-            call.put(key, RedisList.of(items), Keyspace.NEVER);
-        }
     }
 }

@@ -37,7 +37,7 @@ final class SortedSetOperations {
     static void addTo(CommandTable all) {
         for (SetOperation each : SetOperation.values()) {
             String name = "z" + each.name().toLowerCase(java.util.Locale.ROOT);
-            all.add(name, -3, "readonly movablekeys", 0, 0, 0, call -> {
+            all.addUnkeyed(name, -3, "readonly movablekeys", call -> {
                 SortedSetOperations joins = new SortedSetOperations(call, 1, each, false);
                 RedisSortedSet joined = joins.join();
                 List<RedisSortedSet.Scored> members = new RankRange(0, joined.size()).of(joined);
@@ -53,7 +53,7 @@ final class SortedSetOperations {
                     "write denyoom movablekeys",
                     call -> store(call, new SortedSetOperations(call, 2, each, false).join()));
         }
-        all.add("zintercard", -3, "readonly movablekeys", 0, 0, 0, call -> {
+        all.addUnkeyed("zintercard", -3, "readonly movablekeys", call -> {
             SortedSetOperations joins = new SortedSetOperations(call, 1, SetOperation.INTER, true);
             int size = joins.join().size();
             return Reply.of(joins.limit == 0 ? size : Math.min(size, joins.limit));
@@ -62,12 +62,7 @@ final class SortedSetOperations {
 
     /** Stores the result under the first key, replacing a value of any type. */
     static Reply store(CommandInvocation call, RedisSortedSet scores) {
-        if (scores.size() == 0) {
-            call.remove(call.arg(1));
-        } else {
-            call.put(call.arg(1), scores, Keyspace.NEVER);
-        }
-        return Reply.of(scores.size());
+        return call.store(call.arg(1), scores, scores.size());
     }
 
     /** @param at the index of the {@code numkeys} argument */
@@ -81,8 +76,9 @@ final class SortedSetOperations {
         } else if (count > call.count() - at - 1) {
             throw RedisError.syntax();
         }
+        Map<Bytes, OrderStatisticTree<Bytes, Double>> byKey = new HashMap<>(); // A repeated set is converted once.
         for (Bytes key : call.countedKeys(at)) {
-            inputs.add(input(call.entry(key)));
+            inputs.add(byKey.computeIfAbsent(key, missing -> input(call.entry(key))));
             weights.add(1.0);
         }
         for (int i = at + 1 + inputs.size(); i < call.count(); i++) {
@@ -148,6 +144,7 @@ final class SortedSetOperations {
         if (operation == SetOperation.UNION) {
             for (int i = 0; i < inputs.size(); i++) {
                 for (Map.Entry<Bytes, Double> each : inputs.get(i)) {
+                    call.budget().step(1);
                     joined.merge(each.getKey(), weighted(i, each.getValue()), aggregate::applyAsDouble);
                 }
             }
@@ -160,6 +157,7 @@ final class SortedSetOperations {
                         .orElseThrow();
         List<Integer> order = aggregationOrder();
         for (Map.Entry<Bytes, Double> each : fewest) {
+            call.budget().step(inputs.size());
             Double score = operation == SetOperation.DIFF ? scoreOfOnly(each) : scoreOfCommon(each.getKey(), order);
             if (score != null) {
                 joined.put(each.getKey(), score);

@@ -31,8 +31,8 @@ final class SortedSetPopCommands {
                 return call.waitFor(keys, timeout, Reply.NULL_ARRAY);
             });
         }
-        all.add("zmpop", -4, "write movablekeys", 0, 0, 0, call -> popFirst(call, 1));
-        all.add("bzmpop", -5, "write blocking movablekeys", 0, 0, 0, call -> {
+        all.addUnkeyed("zmpop", -4, "write movablekeys", call -> popFirst(call, 1));
+        all.addUnkeyed("bzmpop", -5, "write blocking movablekeys", call -> {
             long timeout = Timeout.seconds(call.arg(1));
             Reply reply = popFirst(call, 2);
             return reply == Reply.NULL_ARRAY ? call.waitFor(call.countedKeys(2), timeout, reply) : reply;

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyWriter;
 import org.uitto.samples.redis.types.ConsumerGroup;
 import org.uitto.samples.redis.types.ConsumerGroup.Delivery;
 import org.uitto.samples.redis.types.ConsumerGroupLagCalculator;
@@ -31,22 +32,9 @@ final class StreamReadCommands {
     private List<Bytes> ids = List.of();
 
     static void addTo(CommandTable all) {
-        all.add(
-                "xread",
-                -4,
-                "readonly blocking movablekeys",
-                0,
-                0,
-                0,
-                call -> new StreamReadCommands(call, false).run());
-        all.add(
-                "xreadgroup",
-                -7,
-                "write blocking movablekeys",
-                0,
-                0,
-                0,
-                call -> new StreamReadCommands(call, true).run());
+        all.addUnkeyed("xread", -4, "readonly blocking movablekeys", call -> new StreamReadCommands(call, false).run());
+        all.addUnkeyed(
+                "xreadgroup", -7, "write blocking movablekeys", call -> new StreamReadCommands(call, true).run());
     }
 
     private StreamReadCommands(CommandInvocation call, boolean isForGroup) {
@@ -116,6 +104,8 @@ final class StreamReadCommands {
                             ? after(stream, resolved.get(i))
                             : deliver(keys.get(i), stream, group, resolved.get(i));
             if (entries != null) {
+                call.budget().reserve(ReplyWriter.estimateBytes(entries)); // A key may be repeated.
+                call.budget().checkTime();
                 found.add(Reply.of(keys.get(i)));
                 found.add(entries);
             }

@@ -10,6 +10,9 @@ public final class CommandReader {
     private static final int MAX_LINE = 64 * 1024;
     private static final int MAX_ARGUMENTS = 1024 * 1024;
 
+    /** Above this length, Redis too closes the connection. */
+    private static final int MAX_BULK_BYTES = 512 * 1024 * 1024;
+
     /** The limits for an unauthenticated client. */
     private static final int MAX_UNAUTHENTICATED_ARGUMENTS = 10;
 
@@ -28,9 +31,16 @@ public final class CommandReader {
     private int missing;
     private long commandBytes;
 
+    /** The input still to be discarded of an argument of a command that is too large. */
+    private long bytesToSkip;
+
     /** @param maxBytes the maximum size of a command */
     public CommandReader(int maxBytes) {
         this.maxBytes = maxBytes;
+    }
+
+    public int maxBytes() {
+        return maxBytes;
     }
 
     /** Appends input, taking ownership of {@code chunk}. */
@@ -67,6 +77,7 @@ public final class CommandReader {
      * Returns the next command, which has at least one argument; null if more input is needed.
      *
      * @param needsAuth whether the client is still unauthenticated
+     * @throws RedisError after skipping a command that is too large; the next one can be read
      */
     public @Nullable List<Bytes> next(boolean needsAuth) throws ProtocolError {
         if (start == end) {
@@ -86,7 +97,11 @@ public final class CommandReader {
                 arguments.add(argument);
                 missing--;
             }
-            if (!arguments.isEmpty()) {
+            if (commandBytes > maxBytes) {
+                arguments = new ArrayList<>();
+                throw new RedisError("ERR The command has " + commandBytes + " bytes, and the limit is " + maxBytes
+                        + " (uitto-redis.max-request-bytes, at most 5 % of the heap). Send the value in parts.");
+            } else if (!arguments.isEmpty()) {
                 List<Bytes> command = arguments;
                 arguments = new ArrayList<>();
                 return command;
@@ -123,6 +138,11 @@ public final class CommandReader {
     private @Nullable Bytes argument(boolean needsAuth) throws ProtocolError {
         if (start == end) {
             return null;
+        } else if (bytesToSkip > 0) {
+            int skipped = (int) Math.min(bytesToSkip, pendingBytes());
+            start += skipped;
+            bytesToSkip -= skipped;
+            return bytesToSkip == 0 ? Bytes.EMPTY : null;
         } else if (buffer[start] != '$') {
             throw new ProtocolError("expected '$', got '" + (char) (buffer[start] & 0xff) + "'");
         }
@@ -133,8 +153,13 @@ public final class CommandReader {
         long length = number(start + 1, lineEnd);
         if (needsAuth && length > MAX_UNAUTHENTICATED_BYTES) {
             throw new ProtocolError("unauthenticated bulk length");
-        } else if (length < 0 || commandBytes + length > maxBytes) {
+        } else if (length < 0 || length > MAX_BULK_BYTES) {
             throw new ProtocolError("invalid bulk length");
+        } else if (commandBytes + length > maxBytes) {
+            start = lineEnd + 1;
+            commandBytes += length;
+            bytesToSkip = length + 2;
+            return argument(needsAuth);
         } else if (end - lineEnd - 1 < length + 2) {
             return null;
         }

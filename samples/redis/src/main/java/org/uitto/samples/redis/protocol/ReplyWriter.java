@@ -1,7 +1,9 @@
 package org.uitto.samples.redis.protocol;
 
-import java.nio.ByteBuffer;
+import static com.google.common.primitives.Bytes.concat;
+
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -10,13 +12,16 @@ public final class ReplyWriter {
     private static final Bytes OK = Bytes.of("+OK\r\n");
 
     private boolean isResp3;
-    private byte[] buffer;
+    private final byte[] buffer;
     private int length;
+
+    /** The output before {@link #buffer}. A value that does not fit there is shared instead of copied. */
+    private final List<byte[]> parts = new ArrayList<>();
 
     /** The bytes that {@link #estimateBytes} adds for the framing of each element. */
     private static final int FRAMING_BYTES = 16;
 
-    /** @param capacity the expected size of all replies, in bytes */
+    /** @param capacity the size of the buffer, in bytes */
     public ReplyWriter(int capacity) {
         this.buffer = new byte[capacity];
     }
@@ -27,10 +32,10 @@ public final class ReplyWriter {
         } else if (reply instanceof Reply.Encoded encoded) {
             return encoded.bytes();
         }
-        ReplyWriter writer =
-                new ReplyWriter(reply instanceof Reply.Bulk bulk ? bulk.value().length() + FRAMING_BYTES : 64);
+        ReplyWriter writer = new ReplyWriter((int) Math.min(estimateBytes(reply), 64 * 1024));
         writer.append(reply, isResp3);
-        return Bytes.wrap(Arrays.copyOf(writer.buffer, writer.length));
+        List<byte[]> all = writer.finish();
+        return Bytes.wrap(all.size() == 1 ? all.get(0) : concat(all.toArray(byte[][]::new)));
     }
 
     /** Returns the approximate size of the encoded reply, without encoding it. */
@@ -39,6 +44,10 @@ public final class ReplyWriter {
             return encoded.bytes().length();
         } else if (reply instanceof Reply.Bulk bulk) {
             return (long) FRAMING_BYTES + bulk.value().length();
+        } else if (reply instanceof Reply.Simple simple) {
+            return (long) FRAMING_BYTES + simple.text().length();
+        } else if (reply instanceof Reply.Error error) {
+            return (long) FRAMING_BYTES + error.text().length();
         }
         long bytes = FRAMING_BYTES;
         for (Reply element : elementsOf(reply)) {
@@ -47,7 +56,7 @@ public final class ReplyWriter {
         return bytes;
     }
 
-    private static List<Reply> elementsOf(Reply reply) {
+    static List<Reply> elementsOf(Reply reply) {
         if (reply instanceof Reply.Array array) {
             return array.elements();
         } else if (reply instanceof Reply.Map map) {
@@ -64,9 +73,13 @@ public final class ReplyWriter {
         write(reply);
     }
 
-    /** Returns the appended replies, without copying them. */
-    public ByteBuffer written() {
-        return ByteBuffer.wrap(buffer, 0, length);
+    /** Empties the buffer, and returns all output so far, which must not be modified. */
+    public List<byte[]> finish() {
+        if (length > 0) {
+            parts.add(Arrays.copyOf(buffer, length));
+            length = 0;
+        }
+        return parts;
     }
 
     private void write(Reply reply) {
@@ -165,7 +178,8 @@ public final class ReplyWriter {
 
     private void add(byte[] bytes) {
         if (length + bytes.length > buffer.length) {
-            buffer = Arrays.copyOf(buffer, (length + bytes.length) * 2);
+            finish().add(bytes);
+            return;
         }
         System.arraycopy(bytes, 0, buffer, length, bytes.length);
         length += bytes.length;

@@ -1,15 +1,18 @@
 package org.uitto.samples.redis.replica;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.uitto.samples.redis.commands.Command;
 import org.uitto.samples.redis.commands.ExecutionContext;
+import org.uitto.samples.redis.commands.RequestBudget;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyMemory;
 import org.uitto.samples.redis.protocol.ReplyWriter;
 import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
@@ -18,14 +21,18 @@ import org.uitto.samples.redis.types.Keyspace;
 final class BatchExecution {
     /**
      * A larger reply to this node stays unencoded until the client's socket accepts it. It then shares its values with the keyspace, so a
-     * long pipeline needs little memory. It is not written to the log either.
+     * long pipeline needs little memory.
      */
     private static final int MAX_ENCODED_LOCAL_BYTES = 1024;
 
-    /** The replies to another node must fit in one message, see {@code redis-node.conf}. */
-    private static final long MAX_REMOTE_BYTES = 8 * 1024 * 1024;
+    /** The event and the replies to another node must fit in one message, see {@code redis-node.conf}. */
+    private static final long MAX_MESSAGE_BYTES = 8 * 1024 * 1024;
 
-    private static final long MAX_REPEATED_SCRIPT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Leaves space in the event for the writes of one more script. */
+    private static final long FULL_EVENT_BYTES = 1024 * 1024;
+
+    /** A request times out after 6 s, see {@code redis-node.conf}. */
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(5);
 
     private static final RequestResult UNKNOWN_REQUEST = new RequestResult(null, RequestResult.NOT_QUEUED, null, 0);
 
@@ -33,13 +40,14 @@ final class BatchExecution {
     private final LeaderState leader;
     private final boolean isLocal;
     private final Map<Long, Reply> served = new LinkedHashMap<>();
-    private long remoteBytes;
+    private final ReplyMemory replies = new ReplyMemory();
 
     /** @param isLocal whether the requests come from this node's clients */
     BatchExecution(ExecutionContext context, LeaderState leader, boolean isLocal) {
         this.context = context;
         this.leader = leader;
         this.isLocal = isLocal;
+        context.budget().limit(TIME_LIMIT, RequestBudget.MAX_BYTES);
     }
 
     ExecutionContext context() {
@@ -51,17 +59,16 @@ final class BatchExecution {
         return served;
     }
 
-    /**
-     * Returns whether the batch must be written to the log. Only then is a retry deduplicated, so slow scripts are logged even if they
-     * changed nothing: a proxy retries after 1 s, and would run them again.
-     */
-    boolean needsEvent() {
-        return !context.changes().isEmpty() || context.timer().scriptNanos() > MAX_REPEATED_SCRIPT_NANOS;
+    /** Returns whether the results so far are too large for one message, or for the heap. */
+    boolean isTooLarge() {
+        return context.loggedBytes() + (isLocal ? 0 : replies.bytes()) > MAX_MESSAGE_BYTES
+                || replies.bytes() > RequestBudget.MAX_BYTES;
     }
 
-    /** Returns whether the replies so far are too large for one message. */
-    boolean isTooLarge() {
-        return remoteBytes > MAX_REMOTE_BYTES;
+    /** Returns whether scripts have taken so much time or space that the remaining requests should form a new batch. */
+    boolean isFilledByScripts() {
+        return context.timer().hasSlowScripts()
+                || (context.timer().scriptNanos() > 0 && context.loggedBytes() > FULL_EVENT_BYTES);
     }
 
     RequestResult handle(Request request) {
@@ -83,26 +90,14 @@ final class BatchExecution {
         if (reply instanceof Reply.Waiting waiting) {
             return await(request, waiting);
         }
-        long bytes = ReplyWriter.estimateBytes(reply);
-        remoteBytes += isLocal ? 0 : bytes;
-        boolean staysUnencoded = isLocal && bytes > MAX_ENCODED_LOCAL_BYTES;
-        return new RequestResult(staysUnencoded ? reply : encode(reply, request), Keyspace.NEVER, null, micros);
+        boolean staysUnencoded = isLocal && ReplyWriter.estimateBytes(reply) > MAX_ENCODED_LOCAL_BYTES;
+        Reply result = staysUnencoded ? reply : encode(reply, request);
+        replies.count(result, 1);
+        return new RequestResult(result, Keyspace.NEVER, null, micros);
     }
 
     private static Reply encode(Reply reply, Request request) {
         return new Reply.Encoded(ReplyWriter.write(reply, request.isResp3()));
-    }
-
-    /** Returns the result to store in the log. A large reply to this node is delivered out of band instead. */
-    RequestResult forLog(Request request, RequestResult result) {
-        Reply reply = result.reply();
-        if (!isLocal
-                || reply == null
-                || (reply instanceof Reply.Encoded encoded && encoded.bytes().length() <= MAX_ENCODED_LOCAL_BYTES)) {
-            return result;
-        }
-        served.put(request.number(), reply);
-        return new RequestResult(null, Keyspace.NEVER, null, result.micros());
     }
 
     private Reply run(Request request) {

@@ -65,10 +65,8 @@ public final class CommandsExecuted implements KryoSerializable {
 
     /** Creates the event for the changes that {@code context} has made to {@code before}. */
     static CommandsExecuted of(ExecutionContext context, long seed, Keyspace before) {
-        // LeaderState recognizes a rejected event by the same instance of the state.
-        Keyspace after = context.state() == before ? before.at(context.nowMillis()) : context.state();
         return new CommandsExecuted(
-                context.nowMillis(), seed, context.hasUsedVersion3(), context.changes(), before, after);
+                context.nowMillis(), seed, context.hasUsedVersion3(), context.changes(), before, context.state());
     }
 
     Keyspace applyTo(Keyspace state, CommandTable commands) {

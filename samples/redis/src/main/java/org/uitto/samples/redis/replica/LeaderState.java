@@ -7,10 +7,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.Environment;
+import org.uitto.samples.redis.commands.SubscriptionRegistry;
 import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
 
-/** The state that only the leader has and that is not replicated: its node's blocked requests, and the watched keys. */
+/** The state that only the leader has and that is not replicated: its node's blocked requests, watched keys and subscriptions. */
 @SuppressWarnings("ReferenceEquality") // A changed keyspace is a different instance.
 final class LeaderState implements Environment {
     /** The number of recently unblocked requests that are remembered for deduplication. */
@@ -31,6 +32,7 @@ final class LeaderState implements Environment {
     /** The recently unblocked requests, oldest first. */
     private final Set<Long> unblocked = new LinkedHashSet<>();
 
+    private final SubscriptionRegistry subscriptions = new SubscriptionRegistry();
     private final ReplicaSetup setup;
     private final BooleanSupplier isVersion3;
 
@@ -48,6 +50,7 @@ final class LeaderState implements Environment {
     void onBatch(Keyspace state) {
         boolean wasRejected = state == lastEventBase;
         waiters.settle(!wasRejected);
+        watched.settle(!wasRejected);
         if (wasRejected) {
             uncommitted.removeAll(servedByLastEvent);
             unblocked.removeAll(servedByLastEvent);
@@ -118,5 +121,10 @@ final class LeaderState implements Environment {
     @Override
     public void onExpired() {
         setup.statistics().expiredKeys().increment();
+    }
+
+    @Override
+    public SubscriptionRegistry subscriptions() {
+        return subscriptions;
     }
 }

@@ -40,6 +40,9 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
     /** The protocol version that numbered databases and keyspace notifications need. */
     private static final int VERSION_3 = 3;
 
+    /** The protocol version from which all nodes accept results for only a part of a batch. */
+    private static final int VERSION_4 = 4;
+
     /** The commands of this actor. */
     public sealed interface Task extends KryoSerializable {}
 
@@ -53,7 +56,7 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
     /** Removes expired keys. Sent by a timer. */
     record RemoveExpired() implements Task {}
 
-    /** The results of a batch, one per request. */
+    /** The results of a batch, one per request. A batch with scripts may end early; its other requests must be sent again. */
     public record Answers(List<RequestResult> answers) implements KryoSerializable {}
 
     /** Receives the local replica's notifications. Called by the replica, so it must not block. */
@@ -63,6 +66,9 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
 
         /** Reports a new committed state. */
         void committed(Keyspace state);
+
+        /** Keeps the results for this node's clients out of the log, and returns the reply that stands for them. */
+        Answers hold(ActorRef<Answers> replyTo, Answers answers);
 
         /** Delivers replies for requests of this node's clients, by request number. */
         void served(Map<Long, Reply> replies);
@@ -138,6 +144,7 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
                     if (isRecovered) {
                         listener.committed(state);
                     }
+                    state.backlog().releaseUndelivered();
                 })
                 .onSignal(
                         ReplicaSignal.LeadershipLost.class,
@@ -171,23 +178,24 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
             return Effect().reply(execute.replyTo, new Answers(List.of()));
         }
         long seed = ThreadLocalRandom.current().nextLong();
-        BatchExecution batch = begin(state, seed, execute.node.equals(setup.node()));
+        boolean isLocal = execute.node.equals(setup.node());
+        BatchExecution batch = begin(state, seed, isLocal);
+        leader.subscriptions().onBatchFrom(execute.node, System.nanoTime());
         List<RequestResult> answers = new ArrayList<>(execute.requests.size());
         for (Request request : execute.requests) {
             answers.add(batch.handle(request));
             if (batch.isTooLarge() && execute.requests.size() > 1) { // Stop before the replies exhaust the heap.
                 leader.onEvent(state, batch.served().keySet());
-                throw new IllegalStateException("The replies to a batch from node " + execute.node
-                        + " do not fit in one message. That node retries its requests one by one.");
+                throw new IllegalStateException("The results of a batch from node " + execute.node
+                        + " are too large. That node retries its requests one by one.");
+            } else if (batch.isFilledByScripts() && (isLocal || protocolVersion.getAsInt() >= VERSION_4)) {
+                break;
             }
         }
-        if (!batch.needsEvent()) {
-            return Effect().reply(execute.replyTo, new Answers(answers));
-        }
-        for (int i = 0; i < answers.size(); i++) {
-            answers.set(i, batch.forLog(execute.requests.get(i), answers.get(i)));
-        }
-        return persist(batch, state, seed).thenReply(execute.replyTo, after -> new Answers(answers));
+        Answers reply = isLocal ? listener.hold(execute.replyTo, new Answers(answers)) : new Answers(answers);
+        return batch.context().changes().isEmpty()
+                ? Effect().reply(execute.replyTo, reply)
+                : persist(batch, state, seed).thenReply(execute.replyTo, after -> reply);
     }
 
     private Effect<CommandsExecuted, Keyspace> removeExpired(Keyspace state) {

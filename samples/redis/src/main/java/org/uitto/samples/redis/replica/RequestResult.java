@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.protocol.Bytes;
-import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.types.BytesCodec;
 import org.uitto.samples.redis.types.Keyspace;
@@ -15,7 +14,7 @@ import org.uitto.samples.redis.types.Keyspace;
 /**
  * The result of a {@link Request}.
  *
- * @param reply null if there is none yet. Only a reply to the leader's own node that is not written to the log may be other than
+ * @param reply null if there is none yet. Only a reply to the leader's own node may be other than
  *     {@link Reply.Encoded}.
  * @param waitMillis the timeout of a reply that {@link ReplicatedRedis.Listener} delivers later; {@link #NOT_QUEUED} if the leader does
  *     not hold the request
@@ -27,11 +26,10 @@ public record RequestResult(
         @Nullable Reply reply, long waitMillis, @Nullable Blocked blocked, long micros) {
     public static final long NOT_QUEUED = 0;
 
-    /** The reply is delivered separately, without blocking: it is large, or already in flight. */
+    /** The reply is delivered separately, and is already in flight. */
     static final RequestResult OUT_OF_BAND = new RequestResult(null, Keyspace.NEVER, null, 0);
 
     private static final String BLOCKED = "blocked";
-    private static final String MICROS = "micros";
 
     /**
      * The wait of a blocked command.
@@ -68,9 +66,7 @@ public record RequestResult(
         if (result.blocked != null) {
             extensions.put(BLOCKED, result.blocked.toBytes());
         }
-        if (result.reply == null && result.micros > 0) {
-            extensions.put(MICROS, Bytes.of(result.micros));
-        }
+
         BytesCodec.end(output, extensions);
     }
 
@@ -83,11 +79,6 @@ public record RequestResult(
                     new Reply.Encoded(reply), Keyspace.NEVER, null, number == Keyspace.NEVER ? 0 : number);
         }
         Bytes blocked = extensions.get(BLOCKED);
-        Bytes micros = extensions.get(MICROS);
-        return new RequestResult(
-                null,
-                number,
-                blocked == null ? null : Blocked.of(blocked),
-                micros == null ? 0 : Numbers.integer(micros));
+        return new RequestResult(null, number, blocked == null ? null : Blocked.of(blocked), 0);
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.samples.redis.replica;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ final class WatchedKeys {
 
     /** For each key, a change number after which it was not written. The least recently watched key is first. */
     private final Map<DatabaseKey, Long> unwrittenSince = new LinkedHashMap<>();
+
+    /** The values that the latest batch has replaced. */
+    private final Map<DatabaseKey, Long> replaced = new HashMap<>();
 
     private long bytes;
 
@@ -58,9 +62,18 @@ final class WatchedKeys {
     }
 
     void onWritten(DatabaseKey key, long change) {
-        if (!unwrittenSince.isEmpty()) {
-            unwrittenSince.replace(key, change);
+        Long before = unwrittenSince.isEmpty() ? null : unwrittenSince.replace(key, change);
+        if (before != null) {
+            replaced.putIfAbsent(key, before);
         }
+    }
+
+    /** Confirms the writes since the last call, or rolls them back, so that a retried transaction does not abort itself. */
+    void settle(boolean isConfirmed) {
+        if (!isConfirmed) {
+            replaced.forEach(unwrittenSince::replace);
+        }
+        replaced.clear();
     }
 
     /** Counts the keys that exist in either of two exchanged databases as written in both. */

@@ -3,7 +3,6 @@ package org.uitto.samples.redis.scripting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.luaj.vm2.Lua;
@@ -11,6 +10,7 @@ import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.Prototype;
 import org.luaj.vm2.compiler.LuaC;
+import org.luaj.vm2.lib.jse.JseMathLib;
 
 /**
  * Compiled Lua source. Precompiled bytecode is never accepted.
@@ -19,25 +19,28 @@ import org.luaj.vm2.compiler.LuaC;
  * @param bytes the estimated size in memory
  */
 record Chunk(String name, Prototype main, long bytes) {
+    /** The {@link Prototype#is_vararg} of a function that gets its extra arguments in the table {@code arg}. */
+    static final int NEEDS_ARG = 2;
+
     private static final int BYTES_PER_SOURCE_BYTE = 8;
-    private static final String GOTO = "goto";
+
     private static final Pattern SYNTAX_ERROR = Pattern.compile("chunk:(\\d+):? ?(.*)", Pattern.DOTALL);
 
     /** @throws ScriptException for a syntax error */
     static Chunk compile(String name, String source, ResourceMeter meter) {
         long bytes = (long) BYTES_PER_SOURCE_BYTE * source.length();
         meter.reserve(bytes);
-        // The compiler reserves "goto", which is an ordinary name in Lua 5.1. An alias hides it, in strings too.
-        String alias = source.contains(GOTO)
-                ? "g" + Long.toUnsignedString(ThreadLocalRandom.current().nextLong()) + "o"
-                : GOTO;
+        // The compiler folds powers with the math library that was created last, and only approximates them without
+        // one.
+        JseMathLib unused = new JseMathLib();
         try {
-            Prototype main = LuaC.instance.compile(metered(source.replace(GOTO, alias), meter), "=chunk");
-            finish(main, alias);
+            Prototype main = LuaC.instance.compile(metered(SourceTranslator.translate(source, meter), meter), "=chunk");
+            finish(main);
             return new Chunk(name, main, bytes);
         } catch (LuaError | IOException | NumberFormatException | IndexOutOfBoundsException e) {
-            String message =
-                    e instanceof LuaError ? String.valueOf(e.getMessage()).replace(alias, GOTO) : "malformed source";
+            String message = e instanceof LuaError
+                    ? String.valueOf(e.getMessage()).replace(SourceTranslator.NAME_SUFFIX, "")
+                    : "malformed source";
             Matcher located = SYNTAX_ERROR.matcher(message);
             throw ScriptException.of(LuaStrings.of(
                     name + ":" + (located.find() ? located.group(1) + ": " + located.group(2) : " " + message)));
@@ -57,16 +60,24 @@ record Chunk(String name, Prototype main, long bytes) {
         };
     }
 
-    private static void finish(Prototype function, String alias) {
+    private static void finish(Prototype function) {
         if (function.k.length > Lua.MAXARG_Bx) {
             throw new LuaError("constant table overflow");
         }
-        for (int i = 0; i < function.k.length && !alias.equals(GOTO); i++) {
+        for (int i = 0; i < function.k.length; i++) {
             if (function.k[i] instanceof LuaString text) {
-                function.k[i] = LuaStrings.of(LuaStrings.text(text).replace(alias, GOTO));
+                function.k[i] = LuaStrings.of(LuaStrings.text(text).replace(SourceTranslator.NAME_SUFFIX, ""));
             }
         }
-        Arrays.stream(function.p).forEach(nested -> finish(nested, alias));
+        for (Prototype nested : function.p) {
+            finish(nested);
+            if (nested.is_vararg != 0) {
+                nested.numparams--; // The translator's parameter "arg" becomes a local variable.
+                if (Arrays.stream(nested.code).noneMatch(instruction -> Lua.GET_OPCODE(instruction) == Lua.OP_VARARG)) {
+                    nested.is_vararg = NEEDS_ARG;
+                }
+            }
+        }
     }
 
     Closure instantiate() {

@@ -141,8 +141,7 @@ final class CommandCaller {
         return switch (command.name()) {
             case "ping" -> arguments.size() == 1 ? new Reply.Simple("PONG") : Reply.of(arguments.get(1));
             case "echo" -> Reply.of(arguments.get(1));
-            case "time" ->
-                Reply.bulks(List.of(Bytes.of(context.nowMillis() / 1000), Bytes.of(context.nowMillis() % 1000 * 1000)));
+            case "time" -> host.time();
             default -> throw notAllowed();
         };
     }

@@ -41,6 +41,11 @@ final class Frame implements ReachableSize.Container {
         this.varargs = prototype.is_vararg == 0 ? NO_VALUES : Arrays.copyOfRange(arguments, named, arguments.length);
         System.arraycopy(arguments, 0, registers, 0, named);
         Arrays.fill(registers, named, registers.length, LuaValue.NIL);
+        if (prototype.is_vararg == Chunk.NEEDS_ARG) {
+            Table extra = Table.sequence(Arrays.asList(varargs));
+            extra.rawset("n", varargs.length);
+            registers[prototype.numparams] = extra;
+        }
     }
 
     /** Returns the register or constant that an instruction's operand names. */

@@ -250,7 +250,7 @@ final class Interpreter implements ReachableSize.Container {
                 case Lua.OP_LOADK -> r[a] = frame.closure.prototype.k[Lua.GETARG_Bx(instruction)];
                 case Lua.OP_LOADNIL -> Arrays.fill(r, a, a + b + 1, LuaValue.NIL);
                 case Lua.OP_GETUPVAL -> r[a] = upvalue(frame.closure, b);
-                case Lua.OP_SETUPVAL -> setUpvalue(frame.closure, b, r[a]);
+                case Lua.OP_SETUPVAL -> frame.closure.upvalues[b].setValue(r[a]);
                 case Lua.OP_GETTABUP -> r[a] = operators.index(upvalue(frame.closure, b), frame.operand(c));
                 case Lua.OP_GETTABLE -> r[a] = operators.index(r[b], frame.operand(c));
                 case Lua.OP_SETTABUP -> operators.assign(upvalue(frame.closure, a), frame.operand(b), frame.operand(c));
@@ -279,13 +279,6 @@ final class Interpreter implements ReachableSize.Container {
 
     private LuaValue upvalue(Closure closure, int index) {
         return closure.upvalues[index] == null ? globals : closure.upvalues[index].getValue();
-    }
-
-    private static void setUpvalue(Closure closure, int index, LuaValue value) {
-        if (closure.upvalues[index] == null) {
-            throw new ScriptException(Table.READ_ONLY); // An assignment to _ENV, which is a global in Lua 5.1.
-        }
-        closure.upvalues[index].setValue(value);
     }
 
     /** Executes an instruction that builds a table, a closure or a method call. */

@@ -9,7 +9,7 @@ final class PatternMatcher {
     static final int NO_MATCH = -1;
 
     private static final int MAX_CAPTURES = 32;
-    private static final int MAX_DEPTH = 200;
+    private static final int MAX_DEPTH = 1000;
 
     /** The values of {@link #captureEnds} for a capture that is still open, and for {@code ()}. */
     private static final int OPEN = -1;

@@ -134,6 +134,7 @@ final class ReplyConverter {
     }
 
     private Reply tableToReply(Table table, int depth) {
+        meter.retain(ResourceMeter.OBJECT_BYTES);
         Reply scalar = taggedScalar(table);
         if (scalar != null) {
             return scalar;

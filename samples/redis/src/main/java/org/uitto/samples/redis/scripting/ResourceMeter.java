@@ -94,7 +94,6 @@ final class ResourceMeter {
         if (now - lastClockReadNanos < CPU_CLOCK_INTERVAL_NANOS) {
             return;
         }
-        lastClockReadNanos = now;
         onProgress.run();
         boolean hasCpuClock = THREADS.isCurrentThreadCpuTimeSupported() && THREADS.isThreadCpuTimeEnabled();
         long cpuNanos = hasCpuClock ? THREADS.getCurrentThreadCpuTime() : now;
@@ -106,6 +105,7 @@ final class ResourceMeter {
                     "Script exceeded the time limit of " + limits.time().toMillis()
                             + " ms (uitto-redis.scripts.time-limit)");
         }
+        lastClockReadNanos = now; // Not after a timeout, so that the next check fails too.
     }
 
     /** On a busy machine the elapsed time decides about timeouts, so it also ends a script that has had a fifth of its CPU time. */
@@ -146,7 +146,7 @@ final class ResourceMeter {
     }
 
     private void account(long bytes, long uncountedBytes) {
-        step(bytes / BYTES_PER_STEP);
+        step(1 + bytes / BYTES_PER_STEP);
         bytesUntilMeasurement -= bytes;
         if (bytesUntilMeasurement >= 0) {
             return;

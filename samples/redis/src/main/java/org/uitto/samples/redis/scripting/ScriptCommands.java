@@ -58,10 +58,10 @@ public final class ScriptCommands {
     public static void addTo(CommandTable all, ScriptHost host) {
         ScriptCommands scripts = new ScriptCommands(host);
         String flags = "noscript stale movablekeys";
-        all.add("eval", -3, flags, 0, 0, 0, call -> scripts.evaluate(call, false));
-        all.add("eval_ro", -3, "readonly " + flags, 0, 0, 0, call -> scripts.evaluate(call, true));
-        all.add("evalsha", -3, flags, 0, 0, 0, call -> scripts.evaluateCached(call, false));
-        all.add("evalsha_ro", -3, "readonly " + flags, 0, 0, 0, call -> scripts.evaluateCached(call, true));
+        all.addUnkeyed("eval", -3, flags, call -> scripts.evaluate(call, false));
+        all.addUnkeyed("eval_ro", -3, "readonly " + flags, call -> scripts.evaluate(call, true));
+        all.addUnkeyed("evalsha", -3, flags, call -> scripts.evaluateCached(call, false));
+        all.addUnkeyed("evalsha_ro", -3, "readonly " + flags, call -> scripts.evaluateCached(call, true));
         all.addContainer("script", "noscript", 0);
         all.addSubcommand("script", "load", 3, scripts::load);
         all.addSubcommand("script", "exists", -3, scripts::exists);
@@ -193,6 +193,7 @@ public final class ScriptCommands {
         List<Bytes> keys = call.args().subList(3, 3 + keyCount);
         List<Bytes> arguments = call.args().subList(3 + keyCount, call.count());
         host.running().add(meter);
+        context.budget().useScriptCheck(meter::checkTime);
         try {
             return converter.toReply(environment.run(script.chunk(), keys, arguments, redis, meter));
         } catch (ScriptException e) {
@@ -206,6 +207,7 @@ public final class ScriptCommands {
             throw new RedisError("ERR stack overflow script: " + digest + ". Its writes were undone.");
         } finally {
             host.running().remove(meter);
+            context.budget().useScriptCheck(null);
             context.timer().addScriptNanos(meter.elapsedNanos());
         }
     }

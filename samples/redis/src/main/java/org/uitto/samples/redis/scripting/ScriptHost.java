@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.Command;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Reply;
 
 /** The view that the scripts of one group have of their node. Called on the replica's thread. */
 public interface ScriptHost {
@@ -14,6 +15,9 @@ public interface ScriptHost {
     ScriptLimits limits();
 
     RunningScripts running();
+
+    /** Returns the reply to {@code TIME}. */
+    Reply time();
 
     /** Returns whether clients see a Redis Cluster. */
     boolean isCluster();

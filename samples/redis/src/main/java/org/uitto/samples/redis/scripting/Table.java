@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.LuaNumber;
 import org.luaj.vm2.LuaString;
@@ -140,7 +141,7 @@ final class Table extends LuaValue implements ReachableSize.Container {
     @Override
     public void rawset(LuaValue key, LuaValue value) {
         int index = indexOf(key);
-        if (index == arraySize + 1 && !value.isnil()) {
+        if (index > arraySize && !value.isnil() && (index == arraySize + 1 || fillsArrayPart(index))) {
             growArray(index);
         }
         if (index > 0 && index <= arraySize) {
@@ -155,6 +156,14 @@ final class Table extends LuaValue implements ReachableSize.Container {
             removedEntries += (value.isnil() ? 1 : 0) - (entry.value.isnil() ? 1 : 0);
             entry.value = value;
         }
+    }
+
+    /** As in Lua, the array part grows over holes to a power of two of which more than half is used. */
+    private boolean fillsArrayPart(int index) {
+        return Integer.bitCount(index) == 1
+                && index / 2 <= arraySize + entries.size()
+                && rawget(index).isnil()
+                && IntStream.range(1, index).filter(i -> !rawget(i).isnil()).count() >= index / 2;
     }
 
     private Entry addEntry(LuaValue key) {

@@ -1,8 +1,8 @@
 package org.uitto.samples.redis.server;
 
+import com.google.common.collect.Maps;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import org.uitto.samples.redis.commands.Command;
 import org.uitto.samples.redis.commands.Glob;
+import org.uitto.samples.redis.commands.SubscriberCounts;
 import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.protocol.ReplyWriter;
 import org.uitto.samples.redis.types.PubSubBacklog;
@@ -21,8 +23,17 @@ import org.uitto.samples.redis.types.PubSubBacklog;
  * state.
  */
 final class ChannelCommands {
+    static final Set<String> QUERIES = Set.of("pubsub|channels", "pubsub|numpat", "pubsub|numsub");
+
     private final Map<Bytes, Set<Client>> byChannel = new HashMap<>();
     private final Map<Bytes, Set<Client>> byPattern = new HashMap<>();
+    private final SubscriberCounts counts = new SubscriberCounts(
+            Maps.transformValues(byChannel, Set::size), Maps.transformValues(byPattern, Set::size));
+    private final SubscriptionReporter reporter;
+
+    ChannelCommands(SubscriptionReporter reporter) {
+        this.reporter = reporter;
+    }
 
     void addTo(LocalCommands all) {
         String flags = "pubsub noscript loading stale";
@@ -31,15 +42,13 @@ final class ChannelCommands {
         all.add("unsubscribe", -1, flags, (client, names) -> unsubscribe(client, names, client.channels, byChannel));
         all.add("punsubscribe", -1, flags, (client, names) -> unsubscribe(client, names, client.patterns, byPattern));
         all.addContainer("pubsub", "pubsub loading stale");
-        all.addSubcommand("pubsub", "channels", -2, (client, arguments) -> {
-            Glob pattern = new Glob(arguments.size() > 2 ? arguments.get(2) : Bytes.of("*"));
-            return Reply.bulks(
-                    byChannel.keySet().stream().filter(pattern::matches).toList());
-        });
-        all.addSubcommand("pubsub", "numpat", 2, (client, arguments) -> Reply.of(byPattern.size()));
-        all.addSubcommand("pubsub", "numsub", -2, (client, names) -> count(names, byChannel));
+        LocalCommands.Body query = (client, arguments) -> SubscriberCounts.query(List.of(counts), arguments, Glob::new);
+        all.addSubcommand("pubsub", "channels", -2, query);
+        all.addSubcommand("pubsub", "numpat", 2, query);
+        all.addSubcommand("pubsub", "numsub", -2, query);
         all.addSubcommand("pubsub", "shardchannels", -2, (client, arguments) -> Reply.EMPTY_ARRAY);
-        all.addSubcommand("pubsub", "shardnumsub", -2, (client, names) -> count(names, Map.of()));
+        all.addSubcommand(
+                "pubsub", "shardnumsub", -2, (client, names) -> SubscriberCounts.query(List.of(), names, Glob::new));
     }
 
     /** Returns whether the command subscribes or unsubscribes. */
@@ -47,18 +56,18 @@ final class ChannelCommands {
         return command.name().endsWith("subscribe");
     }
 
-    private static Reply subscribe(Client client, List<Bytes> arguments, Set<Bytes> own, Map<Bytes, Set<Client>> all) {
+    private Reply subscribe(Client client, List<Bytes> arguments, Set<Bytes> own, Map<Bytes, Set<Client>> all) {
         List<Reply> replies = new ArrayList<>();
         for (Bytes name : arguments.subList(1, arguments.size())) {
             own.add(name);
+            reporter.onChanged(name);
             all.computeIfAbsent(name, n -> new LinkedHashSet<>()).add(client);
             replies.add(confirmation(client, arguments.get(0), Reply.of(name)));
         }
         return concatenate(client, replies);
     }
 
-    private static Reply unsubscribe(
-            Client client, List<Bytes> arguments, Set<Bytes> own, Map<Bytes, Set<Client>> all) {
+    private Reply unsubscribe(Client client, List<Bytes> arguments, Set<Bytes> own, Map<Bytes, Set<Client>> all) {
         List<Bytes> names = arguments.size() > 1 ? arguments.subList(1, arguments.size()) : List.copyOf(own);
         List<Reply> replies = new ArrayList<>();
         for (Bytes name : names) {
@@ -70,7 +79,8 @@ final class ChannelCommands {
                 client, replies.isEmpty() ? List.of(confirmation(client, arguments.get(0), Reply.NULL)) : replies);
     }
 
-    private static void remove(Client client, Bytes name, Map<Bytes, Set<Client>> all) {
+    private void remove(Client client, Bytes name, Map<Bytes, Set<Client>> all) {
+        reporter.onChanged(name);
         all.computeIfPresent(name, (n, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
     }
 
@@ -95,51 +105,36 @@ final class ChannelCommands {
         client.patterns.clear();
     }
 
-    /** Returns the number of this node's subscriptions that match {@code channel}. */
-    long receivers(Bytes channel) {
-        long receivers = byChannel.getOrDefault(channel, Set.of()).size();
-        for (Map.Entry<Bytes, Set<Client>> each : byPattern.entrySet()) {
-            receivers +=
-                    new Glob(each.getKey()).matches(channel) ? each.getValue().size() : 0;
-        }
-        return receivers;
+    /** Returns a live view of this node's subscriptions. */
+    SubscriberCounts counts() {
+        return counts;
     }
 
-    /** Delivers a message and returns its recipients. */
-    Collection<Client> deliver(PubSubBacklog.Message message) {
-        Set<Client> receivers = new LinkedHashSet<>();
+    /** Queues a message, and adds its recipients to {@code receivers}. */
+    void deliver(PubSubBacklog.Message message, Set<Client> receivers) {
         Reply channel = Reply.of(message.channel());
         Reply content = Reply.of(message.content());
-        for (Client client : byChannel.getOrDefault(message.channel(), Set.of())) {
-            client.push(new Reply.Push(List.of(Reply.of("message"), channel, content)));
+        Set<Client> subscribers = byChannel.getOrDefault(message.channel(), Set.of());
+        push(List.of(Reply.of("message"), channel, content), subscribers, receivers);
+        byPattern.forEach((pattern, clients) -> {
+            try {
+                if (new Glob(pattern).matches(message.channel())) {
+                    push(List.of(Reply.of("pmessage"), Reply.of(pattern), channel, content), clients, receivers);
+                }
+            } catch (RedisError tooSlow) {
+                clients.forEach(client -> client.closeWith(tooSlow.reply()));
+                receivers.addAll(clients);
+            }
+        });
+    }
+
+    /** The clients of each protocol version share one copy of the message. */
+    private static void push(List<Reply> message, Set<Client> clients, Set<Client> receivers) {
+        Map<Boolean, Reply> encoded = new HashMap<>();
+        for (Client client : clients) {
+            client.push(encoded.computeIfAbsent(
+                    client.isResp3, isResp3 -> new Reply.Encoded(ReplyWriter.write(new Reply.Push(message), isResp3))));
             receivers.add(client);
         }
-        for (Map.Entry<Bytes, Set<Client>> each : byPattern.entrySet()) {
-            if (new Glob(each.getKey()).matches(message.channel())) {
-                Reply pattern = Reply.of(each.getKey());
-                for (Client client : each.getValue()) {
-                    client.push(new Reply.Push(List.of(Reply.of("pmessage"), pattern, channel, content)));
-                    receivers.add(client);
-                }
-            }
-        }
-        return receivers;
-    }
-
-    private static Reply count(List<Bytes> arguments, Map<Bytes, Set<Client>> all) {
-        List<Reply> counts = new ArrayList<>();
-        for (Bytes name : arguments.subList(2, arguments.size())) {
-            counts.add(Reply.of(name));
-            counts.add(Reply.of(all.getOrDefault(name, Set.of()).size()));
-        }
-        return Reply.array(counts);
-    }
-
-    int patterns() {
-        return byPattern.size();
-    }
-
-    int channels() {
-        return byChannel.size();
     }
 }

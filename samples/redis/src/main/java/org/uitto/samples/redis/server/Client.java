@@ -25,8 +25,10 @@ import org.uitto.samples.redis.replica.Request;
 final class Client {
     /** The commands queued between {@code MULTI} and {@code EXEC}. */
     static final class Transaction {
-        /** A transaction must fit in one event, see {@code redis-node.conf}. */
-        static final long MAX_BYTES = 5 * 1024 * 1024;
+        /** The size limit, unless a single command may be larger. */
+        private static final long MIN_LIMIT_BYTES = 5 * 1024 * 1024;
+
+        final long maxBytes;
 
         final List<List<Bytes>> commands = new ArrayList<>();
 
@@ -36,14 +38,15 @@ final class Client {
         private long bytes;
         private boolean isAborted;
 
-        Transaction(int slot) {
+        Transaction(int slot, long maxRequestBytes) {
+            this.maxBytes = Math.max(MIN_LIMIT_BYTES, maxRequestBytes);
             this.slot = slot;
         }
 
         /** Queues a command. The commands of a transaction that will be aborted are discarded. */
         void add(List<Bytes> command) {
             for (Bytes word : command) {
-                bytes += word.length();
+                bytes += Math.max(word.length(), 16); // A short argument takes at least this much heap.
             }
             if (isAborted || isTooLarge()) {
                 commands.clear();
@@ -66,7 +69,7 @@ final class Client {
         }
 
         boolean isTooLarge() {
-            return bytes > MAX_BYTES;
+            return bytes > maxBytes;
         }
     }
 
@@ -114,6 +117,9 @@ final class Client {
     List<Request.Watched> watched = List.of();
     final Set<Bytes> channels = new LinkedHashSet<>();
     final Set<Bytes> patterns = new LinkedHashSet<>();
+
+    /** The number of confirmations that wait until the leader counts the subscription. No message may overtake them. */
+    int unconfirmed;
 
     /** The last pending request that was not dispatched to the store's first group. */
     @Nullable
@@ -165,40 +171,40 @@ final class Client {
     }
 
     void reply(Reply reply) {
-        reply(new PendingRequest(this), reply);
+        add(new Reply.Encoded(ReplyWriter.write(reply, isResp3)));
     }
 
-    /** Replies even if replies are turned off, as pub/sub requires. */
-    void replyAlways(Reply reply) {
+    /** Sends an error after the pending replies, and then closes the connection. */
+    void closeWith(Reply error) {
+        reply(error);
+        isClosing = true;
+    }
+
+    /** Queues a reply that this node computes; null if it is set later. */
+    PendingRequest add(@Nullable Reply reply) {
         PendingRequest request = new PendingRequest(this);
-        request.isSilent = false;
-        reply(request, reply);
-    }
-
-    private void reply(PendingRequest request, Reply reply) {
-        request.reply = encode(reply);
+        request.reply = reply;
         pending.add(request);
+        return request;
     }
 
-    private Reply encode(Reply reply) {
-        return new Reply.Encoded(ReplyWriter.write(reply, isResp3));
-    }
-
-    /** Sends a push message after the replies that are ready. */
+    /** Sends an encoded push message after the replies that are ready. */
     void push(Reply message) {
         flushReplies();
-        if (isResp3 || pending.isEmpty()) {
-            output.add(encode(message), isResp3);
+        if ((isResp3 && unconfirmed == 0) || pending.isEmpty()) {
+            output.add(message, isResp3);
         } else {
-            replyAlways(message); // In RESP2 it would otherwise be mistaken for a pending reply.
+            add(message).isSilent = false; // In RESP2 it would otherwise be mistaken for a pending reply.
         }
     }
 
-    /** Sends the completed replies, in request order. */
-    void flush() {
+    /** Sends the completed replies, in request order. The input of a blocked client is still read, to detect a disconnect. */
+    void flush(boolean isBlocked) {
         flushReplies();
         send();
-        boolean isOverLimit = pending.size() > MAX_PENDING || pendingBytes > MAX_PENDING_BYTES;
+        boolean isOverLimit = pending.size() > MAX_PENDING
+                || pendingBytes > MAX_PENDING_BYTES
+                || (stalledOn != null && !isBlocked && reader.pendingBytes() > MAX_PENDING_BYTES);
         if (isOverLimit != isReadingPaused) {
             isReadingPaused = isOverLimit;
             connection.config().setAutoRead(!isOverLimit);

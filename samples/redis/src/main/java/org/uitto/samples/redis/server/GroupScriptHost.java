@@ -9,6 +9,7 @@ import org.uitto.samples.redis.commands.Command;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.commands.SortCommands;
 import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.scripting.RunningScripts;
 import org.uitto.samples.redis.scripting.ScriptHost;
 import org.uitto.samples.redis.scripting.ScriptLimits;
@@ -78,5 +79,10 @@ record GroupScriptHost(RedisServer server, RedisSettings settings, int group) im
                 .filter(Objects::nonNull)
                 .findAny()
                 .orElse(null);
+    }
+
+    @Override
+    public Reply time() {
+        return server.clock().time();
     }
 }

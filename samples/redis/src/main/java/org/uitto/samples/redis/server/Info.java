@@ -162,8 +162,8 @@ final class Info {
                         statistics.keyspace.expiredKeys(),
                         statistics.keyspace.hits(),
                         statistics.keyspace.misses(),
-                        server.channels().channels(),
-                        server.channels().patterns());
+                        server.channels().counts().channels().size(),
+                        server.channels().counts().patterns().size());
     }
 
     private String replication() {

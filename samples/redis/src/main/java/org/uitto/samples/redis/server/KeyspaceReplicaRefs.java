@@ -5,12 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
@@ -27,8 +31,10 @@ import org.uitto.samples.redis.replica.ReplicatedRedis;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Task;
 import org.uitto.samples.redis.replica.Request;
+import org.uitto.samples.redis.replica.RequestResult;
 import org.uitto.samples.redis.scripting.ScriptCommands;
 import org.uitto.samples.redis.types.Keyspace;
+import org.uitto.samples.redis.types.PubSubBacklog;
 
 /**
  * One node's access to the replicated actors that hold the keys: a local replica of each, and a reference that reaches
@@ -44,6 +50,12 @@ final class KeyspaceReplicaRefs {
     private final String node;
     private final List<Group> groups;
     private final List<ActorRef<Task>> actors = new ArrayList<>();
+
+    /**
+     * The results of each execution of this node's batches on this node, by the reply address. Only the complement of an index goes through
+     * the log and the proxy, in place of a timeout. No other node needs the results, because the connections end with this one.
+     */
+    private final Map<ActorRef<Answers>, List<Answers>> heldResults = new ConcurrentHashMap<>();
 
     KeyspaceReplicaRefs(ActorSystem<?> system, RedisServer server, RedisSettings settings, String node) {
         this.system = system;
@@ -85,12 +97,17 @@ final class KeyspaceReplicaRefs {
      * Queries the number of groups over which the keys are spread. A new store adopts this node's number permanently.
      */
     CompletionStage<Long> countGroups() {
-        return ask(0, "", List.of(Request.command(0, false, InternalCommands.groups(groups.size()))))
-                .thenApply(all -> ReplyWriter.write(
-                        Objects.requireNonNull(all.answers().get(0).reply()), false))
+        return run(InternalCommands.groups(groups.size()))
                 .thenApply(reply -> EncodedReplies.isError(reply)
                         ? 1
                         : EncodedReplies.number(reply)); // A leader of an older version has one group.
+    }
+
+    /** Runs an internal command on the first group, and returns its encoded reply. */
+    CompletionStage<Bytes> run(List<Bytes> command) {
+        return ask(0, "", List.of(Request.command(0, false, command)))
+                .thenApply(all -> ReplyWriter.write(
+                        Objects.requireNonNull(all.answers().get(0).reply()), false));
     }
 
     /** Completes when the leader of every group has replied. */
@@ -112,12 +129,21 @@ final class KeyspaceReplicaRefs {
                 CompletionStageConverter.direct(read).whenComplete((answers, failure) -> server.execute(task));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each ask has its own list.
     private CompletionStage<Answers> ask(int group, String from, List<Request> requests) {
-        return CompletionStageConverter.direct(AskPattern.ask(
-                actors.get(group),
-                replyTo -> new ReplicatedRedis.Execute(from, requests, replyTo),
-                REQUEST_TIMEOUT,
-                system.scheduler()));
+        List<Answers> held = new CopyOnWriteArrayList<>();
+        Function<ActorRef<Answers>, Task> execute = replyTo -> {
+            heldResults.put(replyTo, held);
+            return new ReplicatedRedis.Execute(from, requests, replyTo);
+        };
+        Duration timeout = REQUEST_TIMEOUT.plusMinutes(1); // The proxy gives up first, but later for a large request.
+        return CompletionStageConverter.direct(AskPattern.ask(actors.get(group), execute, timeout, system.scheduler()))
+                .whenComplete((reply, failure) -> heldResults.values().removeIf(each -> each == held))
+                .thenApply(reply -> {
+                    long marker =
+                            requests.isEmpty() ? 0 : reply.answers().get(0).waitMillis();
+                    return marker < 0 ? held.get((int) ~marker) : reply;
+                });
     }
 
     /** Starts sending client requests, once the number of groups is confirmed. */
@@ -194,6 +220,7 @@ final class KeyspaceReplicaRefs {
         private final LocalWaiters waiters;
         private volatile @Nullable ReplicatedRedis replica;
         private volatile Keyspace latest = Keyspace.EMPTY;
+        private volatile boolean hasRecovered;
 
         Group(int number) {
             this.number = number;
@@ -201,7 +228,7 @@ final class KeyspaceReplicaRefs {
             this.batcher = new RequestBatcher(
                     server::execute,
                     outcome -> server.requests().onBatchOutcome(number, outcome),
-                    () -> server.cluster().of(number).isRemote());
+                    () -> !server.cluster().of(number).isOwn());
         }
 
         /** This node may become the leader, which runs the scripts. */
@@ -213,9 +240,12 @@ final class KeyspaceReplicaRefs {
 
         @Override
         public void recovered(Keyspace state) {
-            prepareForScripts(state);
-            latest = state;
-            waiters.onCommitted();
+            if (!hasRecovered) { // After a restart of only the replica, subscribers are still connected.
+                prepareForScripts(state);
+                latest = state;
+            }
+            hasRecovered = true;
+            committed(state);
         }
 
         @Override
@@ -225,8 +255,16 @@ final class KeyspaceReplicaRefs {
             latest = state;
             waiters.onCommitted();
             if (state.backlog().count() != seen) {
-                server.execute(() -> server.deliver(state.backlog().after(seen)));
+                Optional<List<PubSubBacklog.Message>> messages = state.backlog().after(seen);
+                server.execute(() -> messages.ifPresentOrElse(server::deliver, server::closeSubscribers));
             }
+        }
+
+        @Override
+        public Answers hold(ActorRef<Answers> replyTo, Answers answers) {
+            List<Answers> held = heldResults.getOrDefault(replyTo, new ArrayList<>()); // The ask may have timed out.
+            held.add(answers);
+            return new Answers(List.of(new RequestResult(null, ~(held.size() - 1L), null, 0)));
         }
 
         @Override

@@ -3,7 +3,10 @@ package org.uitto.samples.redis.server;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import org.uitto.samples.redis.commands.RequestBudget;
 import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyMemory;
 import org.uitto.samples.redis.protocol.ReplyWriter;
 
 /**
@@ -24,18 +27,21 @@ final class OutputQueue {
     }
 
     private final Deque<Item> items = new ArrayDeque<>();
+    private final Deque<ByteBuffer> chunks = new ArrayDeque<>();
     private long bytes;
     private long ownBytes;
+    private final ReplyMemory memory = new ReplyMemory();
 
     void add(Reply reply, boolean isResp3) {
         Item item = new Item(reply, isResp3, ReplyWriter.estimateBytes(reply));
         items.add(item);
+        memory.count(reply, 1);
         bytes += item.bytes;
         ownBytes += item.ownBytes();
     }
 
     boolean isEmpty() {
-        return items.isEmpty();
+        return items.isEmpty() && chunks.isEmpty();
     }
 
     /** Returns the approximate encoded size of all replies. */
@@ -43,29 +49,47 @@ final class OutputQueue {
         return bytes;
     }
 
-    /** Returns the heap that the replies keep in use, apart from the values that they share with the keyspace. */
-    long ownBytes() {
-        return ownBytes;
+    /** Returns whether the encoded replies exceed {@code maxBytes}, or all replies a third of the heap. */
+    boolean exceeds(long maxBytes) {
+        return ownBytes > maxBytes || memory.bytes() > 2 * RequestBudget.MAX_BYTES;
+    }
+
+    /** Removes the next bytes. The socket copies them, so a message for many subscribers must not be taken at once. */
+    ByteBuffer takeChunk() {
+        if (chunks.isEmpty()) {
+            for (byte[] part : takeReplies()) {
+                for (int at = 0; at < part.length; at += CHUNK_BYTES) {
+                    chunks.add(ByteBuffer.wrap(part, at, Math.min(CHUNK_BYTES, part.length - at)));
+                }
+            }
+        }
+        return chunks.remove();
+    }
+
+    private Item remove() {
+        Item item = items.remove();
+        memory.count(item.reply, -1);
+        bytes -= item.bytes;
+        ownBytes -= item.ownBytes();
+        return item;
     }
 
     /** Removes and encodes at least one reply. */
-    ByteBuffer takeChunk() {
-        ReplyWriter writer =
-                new ReplyWriter(Math.toIntExact(Math.max(items.element().bytes, Math.min(bytes, CHUNK_BYTES))));
+    private List<byte[]> takeReplies() {
+        ReplyWriter writer = new ReplyWriter((int) Math.min(bytes, CHUNK_BYTES));
         long taken = 0;
         while (!items.isEmpty() && (taken == 0 || taken + items.element().bytes <= CHUNK_BYTES)) {
-            Item item = items.remove();
+            Item item = remove();
             writer.append(item.reply, item.isResp3);
             taken += item.bytes;
-            bytes -= item.bytes;
-            ownBytes -= item.ownBytes();
         }
-        return writer.written();
+        return writer.finish();
     }
 
     void clear() {
-        items.clear();
-        bytes = 0;
-        ownBytes = 0;
+        while (!items.isEmpty()) {
+            remove();
+        }
+        chunks.clear();
     }
 }

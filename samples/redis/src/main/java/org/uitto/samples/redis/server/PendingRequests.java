@@ -116,7 +116,11 @@ final class PendingRequests {
         if (outcome.answers() == null) {
             onBatchFailed(group, outcome);
         } else {
-            for (int i = 0; i < requests.size(); i++) {
+            int executed = outcome.answers().answers().size();
+            if (executed < requests.size()) {
+                batcherOf(group).retryFrom(outcome.batch(), executed);
+            }
+            for (int i = 0; i < executed; i++) {
                 PendingRequest pending = requests.get(i);
                 try {
                     onResult(pending, outcome.answers().answers().get(i));
@@ -282,8 +286,9 @@ final class PendingRequests {
                 ? wrapper.getCause()
                 : outcome.failure();
         if (failure instanceof ReplicationException.Rejected && requests.size() > 1) {
-            batcherOf(group).retryIndividually(outcome.batch());
-            return;
+            requests = batcherOf(group).retryIndividually(outcome.batch());
+            failure = new ReplicationException.Overloaded(
+                    "The command was not run, because the replies to its pipeline are too large. Send fewer commands at once.");
         } else if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
             LOG.warn(
                     "The outcome of {} Redis requests is unknown; closing the connections of their clients: {}",

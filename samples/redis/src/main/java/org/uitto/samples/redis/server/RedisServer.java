@@ -1,5 +1,6 @@
 package org.uitto.samples.redis.server;
 
+import com.google.common.collect.Lists;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.uitto.log.NodeId;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.ProtocolError;
+import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
 import org.uitto.samples.redis.scripting.RunningScripts;
 import org.uitto.samples.redis.scripting.ScriptCommands;
@@ -41,6 +43,8 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     /** How long a client may leave more than the output limit unread without reading any of it. */
     private static final Duration OUTPUT_STALL_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final int MESSAGES_PER_FLUSH = 256;
+
     private final RedisSettings settings;
     private final InetSocketAddress address;
     private final ClusterView cluster;
@@ -50,7 +54,8 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     private final ServerClock clock = new ServerClock();
     private final PendingRequests requests = new PendingRequests(this);
     private final CommandTable commands = CommandTable.ofKeyspace();
-    private final ChannelCommands channels = new ChannelCommands();
+    private final ChannelCommands channels;
+    private final SubscriptionReporter reporter;
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
     private final Statistics statistics = new Statistics();
     private final RunningScripts runningScripts = new RunningScripts();
@@ -65,6 +70,8 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         String node = Raft.get(system).node().map(NodeId::value).orElseThrow();
         this.settings = settings;
         this.address = address;
+        this.reporter = new SubscriptionReporter(this, node);
+        this.channels = new ChannelCommands(reporter);
         this.cluster = settings.view(system.settings().config(), node, address);
         this.store = new KeyspaceReplicaRefs(system, this, settings, node);
         this.connections = new ConnectionAcceptor(settings.tls(), settings.keepaliveSeconds());
@@ -128,9 +135,8 @@ final class RedisServer implements ConnectionAcceptor.Listener {
             unverified.add(client);
         } else {
             statistics.refusedConnections++;
-            client.reply(new Reply.Error("ERR max number of clients reached"));
-            client.isClosing = true;
-            client.flush();
+            client.closeWith(new Reply.Error("ERR max number of clients reached"));
+            flush(client);
         }
     }
 
@@ -161,7 +167,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     private void read(Client client) {
         try {
             while (client.stalledOn == null && !client.isClosing && !isOutputFull(client)) {
-                List<Bytes> arguments = client.reader.next(client.needsAuth);
+                List<Bytes> arguments = nextCommand(client);
                 if (arguments == null) {
                     client.isClosing = client.isInputClosed;
                     break;
@@ -170,16 +176,26 @@ final class RedisServer implements ConnectionAcceptor.Listener {
                 statistics.count(client.lastMillis);
                 router.route(client, arguments);
             }
-            if (client.reader.pendingBytes() > settings.maxRequestBytes() * 4L) {
+            if (client.reader.pendingBytes() > settings.maxRequestBytes() + 16L * 1024 * 1024) {
                 close(client); // The client keeps sending while it is blocked.
             }
         } catch (ProtocolError e) {
-            client.reply(new Reply.Error(String.valueOf(e.getMessage())));
-            client.isClosing = true;
+            client.closeWith(new Reply.Error(String.valueOf(e.getMessage())));
         } catch (RuntimeException e) {
             onClientFailure(client, e);
         }
         flush(client);
+    }
+
+    private static @Nullable List<Bytes> nextCommand(Client client) throws ProtocolError {
+        while (true) {
+            try {
+                return client.reader.next(client.needsAuth);
+            } catch (RedisError tooLarge) {
+                Router.abortTransaction(client);
+                client.reply(tooLarge.reply());
+            }
+        }
     }
 
     private boolean isOutputFull(Client client) {
@@ -187,10 +203,10 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     }
 
     private void flush(Client client) {
-        client.flush();
+        client.flush(requests.isBlocked(client));
         if (client.isInputClosed && requests.isBlocked(client)) {
             close(client); // It may be gone, and must not take an element that another client waits for.
-        } else if (client.output.ownBytes() > settings.maxOutputBytes()) {
+        } else if (client.output.exceeds(settings.maxOutputBytes())) {
             closeForUnreadOutput(client);
         } else if (isOutputFull(client)) {
             watchOutput(client);
@@ -227,7 +243,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     /** Flushes a client's replies, and resumes reading if it was stalled. */
     void resume(Client client) {
         if (isOutputFull(client)) {
-            client.flush();
+            client.flush(requests.isBlocked(client));
         }
         if (client.stalledOn == null && (client.reader.pendingBytes() > 0 || client.isInputClosed)) {
             read(client);
@@ -239,8 +255,21 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     /** Delivers published messages to their subscribers. */
     void deliver(List<PubSubBacklog.Message> messages) {
         Set<Client> receivers = new LinkedHashSet<>();
-        messages.forEach(message -> receivers.addAll(channels.deliver(message)));
+        for (List<PubSubBacklog.Message> part : Lists.partition(messages, MESSAGES_PER_FLUSH)) {
+            part.forEach(message -> channels.deliver(message, receivers));
+            receivers.forEach(this::flush);
+        }
         receivers.forEach(this::resume);
+    }
+
+    /** Disconnects the subscribers, which is how a Redis client learns that it has missed messages. */
+    void closeSubscribers() {
+        for (Client client : List.copyOf(clients.values())) {
+            if (client.subscriptions() > 0) {
+                LOG.warn("Disconnecting the subscriber at {}: this node lagged and missed messages", client.address);
+                close(client);
+            }
+        }
     }
 
     void onRoleChanged(RoleChanged changed) {
@@ -252,6 +281,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
                 if (leadership.isKnown()) {
                     store.waiters(group).retryAll();
                     sentinel.onLeader();
+                    reporter.reportAll();
                 }
             }
         }
@@ -342,5 +372,13 @@ final class RedisServer implements ConnectionAcceptor.Listener {
 
     KeyspaceReplicaRefs store() {
         return store;
+    }
+
+    ServerClock clock() {
+        return clock;
+    }
+
+    SubscriptionReporter reporter() {
+        return reporter;
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.samples.redis.server;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -56,8 +57,10 @@ public record RedisSettings(
      */
     private static final int HEAP_PER_BYTE = 10;
 
-    /** An event is limited to 8 MiB, see {@code redis-node.conf}, and carries a reply too. */
-    private static final long MAX_REQUEST_BYTES = 8 * MIB - 256 * 1024;
+    /** The runtime's limit for an event, which must exceed that of a request by 1 MiB and can be 64 MiB. */
+    private static final String EVENT_LIMIT = "uitto.pieces.max-bytes";
+
+    private static final long MAX_REQUEST_BYTES = 63 * MIB;
 
     /**
      * Reads and validates the settings.
@@ -74,7 +77,9 @@ public record RedisSettings(
                 settings.getString(all.path("password")),
                 (int) all.number("max-clients", 1, 1_000_000),
                 keepaliveSeconds(all),
-                (int) all.bytes("max-request-bytes", 1024, MAX_REQUEST_BYTES),
+                (int) Math.min(
+                        all.bytes("max-request-bytes", 1024, MAX_REQUEST_BYTES),
+                        Math.max(8 * MIB, Runtime.getRuntime().maxMemory() / 20)),
                 Math.min(
                         all.bytes("max-output-bytes", 1024, 2000 * MIB),
                         Runtime.getRuntime().maxMemory() / 3),
@@ -127,6 +132,12 @@ public record RedisSettings(
     /** Returns a warning if other machines can reach {@code host} and clients need not authenticate. */
     public static Optional<String> exposureWarning(Config settings, String host) {
         return new ServiceSettings(settings, ROOT).exposureWarning(host);
+    }
+
+    /** Raises the runtime's size limit so that it can replicate the largest request. */
+    public Config withEventLimit(Config settings) {
+        long bytes = Math.max(maxRequestBytes + MIB, settings.getBytes(EVENT_LIMIT));
+        return ConfigFactory.parseMap(Map.of(EVENT_LIMIT, bytes)).withFallback(settings);
     }
 
     /** Removes this node's client address, for a node that listens on a different one. */

@@ -2,10 +2,14 @@ package org.uitto.samples.redis.server;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -35,9 +39,16 @@ final class RequestBatcher {
     /** A script takes longer than a command, and a batch must complete within the request timeout. */
     private static final int MAX_BATCH_SCRIPTS = 128;
 
+    private static final List<String> SCRIPTING = List.of("EVALSHA", "EVAL", "EVALSHA_RO", "EVAL_RO", "SCRIPT");
+
     /** Requests that are sent in one message. */
     static final class Batch {
         final List<PendingRequest> requests = new ArrayList<>();
+        private final Set<Client> clients = new HashSet<>();
+
+        /** Those of the clients that have a request in a batch that was sent after this one. */
+        private final Set<Client> overtaken = new HashSet<>();
+
         private final boolean isReading;
         private long bytes;
         private int scripts;
@@ -48,13 +59,13 @@ final class RequestBatcher {
 
         private void add(PendingRequest pending, Request request) {
             requests.add(pending);
+            clients.add(pending.client);
+            bytes += pending.bytes;
             for (List<Bytes> command : request.commands()) {
-                scripts += isScript(command.get(0)) ? 1 : 0;
+                for (String name : SCRIPTING) {
+                    scripts += command.get(0).is(name) ? 1 : 0;
+                }
             }
-        }
-
-        private static boolean isScript(Bytes name) {
-            return name.is("EVALSHA") || name.is("EVAL") || name.is("EVALSHA_RO") || name.is("EVAL_RO");
         }
 
         private boolean isFull() {
@@ -72,6 +83,7 @@ final class RequestBatcher {
     private final Consumer<BatchOutcome> listener;
     private final BooleanSupplier isFollowing;
     private final Deque<Batch> ready = new ArrayDeque<>();
+    private final List<Batch> inFlight = new ArrayList<>();
     private @Nullable Function<List<Request>, CompletionStage<Answers>> group;
     private Batch reads = new Batch(true);
     private Batch writes = new Batch(false);
@@ -80,9 +92,6 @@ final class RequestBatcher {
     private Map<Client, Boolean> round = new HashMap<>();
 
     private boolean areReadsFirst;
-    private int readsInFlight;
-    private int writesInFlight;
-    private int scriptsInFlight;
     private boolean isFlushing;
 
     /**
@@ -90,7 +99,7 @@ final class RequestBatcher {
      *
      * @param executor runs a task on the server's thread, after the input that has already arrived
      * @param listener receives the outcome of each batch, on that thread
-     * @param isFollowing whether another node is the leader; its replies then travel with its events, so a batch may
+     * @param isFollowing whether another node may be the leader; its replies then travel with its events, so a batch may
      *     exceed the size limit
      */
     RequestBatcher(Executor executor, Consumer<BatchOutcome> listener, BooleanSupplier isFollowing) {
@@ -109,7 +118,7 @@ final class RequestBatcher {
     void failUnsent(Throwable reason) {
         endRound();
         for (Batch batch : ready) {
-            count(batch, 1);
+            inFlight.add(batch);
             executor.execute(() -> listener.accept(new BatchOutcome(batch, null, reason)));
         }
         ready.clear();
@@ -117,6 +126,17 @@ final class RequestBatcher {
 
     void add(PendingRequest pending, Request request, boolean isReading) {
         Client client = pending.client;
+        if (pending.bytes == 0) { // Non-zero for a retry with another leader.
+            for (List<Bytes> command : request.commands()) {
+                for (Bytes argument : command) {
+                    pending.bytes += argument.length();
+                }
+            }
+            client.pendingBytes += pending.bytes;
+        }
+        if (pending.bytes > MAX_BATCH_BYTES) {
+            endRound(); // It may need a whole message.
+        }
         Boolean wasWithReads = round.get(client);
         if (!isReading && wasWithReads != null && wasWithReads) {
             endRound(); // Otherwise this write would overtake the client's earlier read.
@@ -128,15 +148,6 @@ final class RequestBatcher {
         round.put(client, isWithReads);
         Batch batch = isWithReads ? reads : writes;
         batch.add(pending, request);
-        if (pending.bytes == 0) { // Non-zero for a retry with another leader.
-            for (List<Bytes> command : request.commands()) {
-                for (Bytes argument : command) {
-                    pending.bytes += argument.length();
-                }
-            }
-            client.pendingBytes += pending.bytes;
-        }
-        batch.bytes += pending.bytes;
         if (batch.isFull()) {
             endRound();
         }
@@ -185,22 +196,18 @@ final class RequestBatcher {
     private boolean canSend(Batch batch) {
         if (isFollowing
                 .getAsBoolean()) { // A batch that is rejected as a whole is retried, and nothing may overtake it.
-            return readsInFlight + writesInFlight == 0;
+            return inFlight.isEmpty();
         }
-        // Scripts keep the leader's thread busy, so further batches would only be smaller and wait there.
-        if (batch.scripts > 0 && scriptsInFlight > 0) {
-            return false;
+        int ofSameKind = 0;
+        for (Batch earlier : inFlight) {
+            // Scripts keep the leader's thread busy, so further batches would only be smaller and wait there.
+            // The leader may also leave out the end of such a batch, which must not be overtaken.
+            if (earlier.scripts > 0 && (batch.scripts > 0 || !Collections.disjoint(earlier.clients, batch.clients))) {
+                return false;
+            }
+            ofSameKind += earlier.isReading == batch.isReading ? 1 : 0;
         }
-        return batch.isReading ? readsInFlight < MAX_READS_IN_FLIGHT : writesInFlight < MAX_WRITES_IN_FLIGHT;
-    }
-
-    private void count(Batch batch, int change) {
-        scriptsInFlight += change * batch.scripts;
-        if (batch.isReading) {
-            readsInFlight += change;
-        } else {
-            writesInFlight += change;
-        }
+        return ofSameKind < (batch.isReading ? MAX_READS_IN_FLIGHT : MAX_WRITES_IN_FLIGHT);
     }
 
     private void send(Batch batch, Function<List<Request>, CompletionStage<Answers>> ask) {
@@ -210,7 +217,9 @@ final class RequestBatcher {
         if (batch.requests.isEmpty()) {
             return;
         }
-        count(batch, 1);
+        inFlight.forEach(earlier ->
+                batch.clients.stream().filter(earlier.clients::contains).forEach(earlier.overtaken::add));
+        inFlight.add(batch);
         List<Request> requests = new ArrayList<>(batch.requests.size());
         for (PendingRequest pending : batch.requests) {
             if (pending.request != null) {
@@ -224,16 +233,30 @@ final class RequestBatcher {
 
     /** Marks a batch as no longer in flight. */
     void onCompleted(Batch batch) {
-        count(batch, -1);
+        inFlight.remove(batch);
         sendAll();
     }
 
-    /** Retries the requests of a rejected batch one by one. */
-    void retryIndividually(Batch rejected) {
+    /** Sends the requests that the leader has left out again, ahead of all others. */
+    void retryFrom(Batch batch, int first) {
+        retry(batch, batch.requests.subList(first, batch.requests.size()));
+    }
+
+    /** Retries the requests of a rejected batch one by one, and returns those that must fail because they would run out of order. */
+    List<PendingRequest> retryIndividually(Batch rejected) {
         for (int i = rejected.requests.size() - 1; i >= 0; i--) {
-            Batch single = new Batch(rejected.isReading);
-            single.requests.add(rejected.requests.get(i));
-            ready.addFirst(single);
+            if (!rejected.overtaken.contains(rejected.requests.get(i).client)) {
+                retry(rejected, List.of(rejected.requests.get(i)));
+            }
         }
+        return rejected.requests.stream()
+                .filter(pending -> rejected.overtaken.contains(pending.client))
+                .toList();
+    }
+
+    private void retry(Batch origin, List<PendingRequest> requests) {
+        Batch batch = new Batch(origin.isReading);
+        requests.forEach(pending -> batch.add(pending, Objects.requireNonNull(pending.request)));
+        ready.addFirst(batch);
     }
 }

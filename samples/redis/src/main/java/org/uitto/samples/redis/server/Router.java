@@ -1,13 +1,18 @@
 package org.uitto.samples.redis.server;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.Command;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.commands.DatabaseCommands;
+import org.uitto.samples.redis.commands.Glob;
 import org.uitto.samples.redis.commands.InternalCommands;
+import org.uitto.samples.redis.commands.SubscriptionRegistry;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
@@ -21,6 +26,10 @@ final class Router {
     private static final Reply NO_AUTH_ERROR = new Reply.Error("NOAUTH Authentication required.");
     private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
+    /** The local commands whose effect or reply shows whether the client's earlier requests to the store have completed. */
+    private static final Set<String> ORDERED = Set.of(
+            "time", "info", "subscribe", "psubscribe", "unsubscribe", "punsubscribe", "slowlog|get", "slowlog|len");
+
     private final CommandTable commands;
     private final LocalCommands local;
     private final ClusterView cluster;
@@ -31,11 +40,9 @@ final class Router {
     private final RedisServer server;
     private final KeyspaceReplicaRefs store;
     private final ScatterGather scatterGather;
-    private final Runnable interpreterLoader;
 
     Router(RedisServer server, LocalCommands local) {
         this.commands = server.commands();
-        this.interpreterLoader = server::loadInterpreter;
         this.server = server;
         this.local = local;
         this.busy = server.busy();
@@ -65,7 +72,7 @@ final class Router {
                 return;
             }
             if (command.name().startsWith("eval") || command.name().equals("script|load")) {
-                interpreterLoader.run();
+                server.loadInterpreter();
             }
             ConnectionCommands.checkIsAllowed(client, command);
             busy.check(client, command);
@@ -81,6 +88,11 @@ final class Router {
             } else if (client.transaction != null && !ConnectionCommands.isNeverQueued(command)) {
                 queue(client.transaction, command, arguments, slot);
                 client.reply(QUEUED);
+            } else if (ChannelCommands.QUERIES.contains(command.name())) {
+                stall(client, server.reporter()::whenReported, () -> run(client, command, arguments, 0));
+            } else if (client.pendingBytes > 0 && ORDERED.contains(command.name())) {
+                Executor condition = command.name().equals("time") ? server::execute : store::whenCaughtUp;
+                stall(client, condition, () -> run(client, command, arguments, 0));
             } else {
                 running = command;
                 run(client, command, arguments, store.slots().groupOf(slot));
@@ -99,7 +111,7 @@ final class Router {
         }
     }
 
-    private static void abortTransaction(Client client) {
+    static void abortTransaction(Client client) {
         if (client.transaction != null) {
             client.transaction.abort();
         }
@@ -130,7 +142,7 @@ final class Router {
                         TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos));
             }
             if (reply != null && ChannelCommands.isSubscribing(command)) {
-                client.replyAlways(reply);
+                confirm(client, reply);
             } else if (reply != null) {
                 client.reply(reply);
             }
@@ -153,27 +165,50 @@ final class Router {
             }
         }
         if (stored != null && command.name().equals(InternalCommands.CONFIG_SET)) {
-            awaitLocalReplica(client);
+            stall(client, store::whenCaughtUp, () -> {}); // CONFIG GET reads from this node's replica.
         }
     }
 
-    /** Stalls a client until this node's replica has its writes, because {@code CONFIG GET} reads from that replica. */
-    private void awaitLocalReplica(Client client) {
-        PendingRequest barrier = new PendingRequest(client);
-        barrier.isSilent = true;
-        barrier.whenFirst = () -> store.whenCaughtUp(() -> {
-            barrier.reply = Reply.OK;
-            client.stalledOn = null;
+    /** Confirms a change of subscriptions once a {@code PUBLISH} on any node would count it. */
+    private void confirm(Client client, Reply reply) {
+        PendingRequest confirmation = client.add(null);
+        confirmation.isSilent = false;
+        client.unconfirmed++;
+        server.reporter().whenReported(() -> {
+            confirmation.reply = reply;
+            client.unconfirmed--;
             server.resume(client);
         });
-        client.pending.add(barrier);
+    }
+
+    /** Stalls a client until its earlier requests have completed and {@code condition} has called back, and then runs an action. */
+    private void stall(Client client, Executor condition, Runnable action) {
+        PendingRequest barrier = client.add(null);
+        barrier.isSilent = true;
+        barrier.whenFirst = () -> condition.execute(() -> {
+            barrier.reply = Reply.OK;
+            client.stalledOn = null;
+            try {
+                if (!client.isClosed) {
+                    action.run();
+                }
+            } catch (RedisError refusal) {
+                client.reply(refusal.reply());
+            }
+            server.resume(client);
+        });
         client.stalledOn = barrier;
     }
 
     /** Returns the command that the store must run; null for a local command. */
     private @Nullable List<Bytes> forStore(Client client, Command command, List<Bytes> arguments) {
         if (command.name().equals(InternalCommands.PUBLISH)) {
-            return InternalCommands.publish(arguments, channels.receivers(arguments.get(1)));
+            return InternalCommands.publish(arguments, channels.counts().receivers(arguments.get(1), Glob::new));
+        } else if (ChannelCommands.QUERIES.contains(command.name())
+                && server.reporter().isCountedByLeader()) {
+            List<Bytes> query = new ArrayList<>(arguments);
+            query.set(0, SubscriptionRegistry.QUERY);
+            return query;
         } else if (command.name().equals(InternalCommands.CONFIG_SET)) {
             List<Bytes> replicated = InternalCommands.config(arguments, true);
             List<Bytes> rest = replicated == null ? null : InternalCommands.config(arguments, false);

@@ -84,7 +84,7 @@ public final class ScatterGather {
             part.isSilent = true;
             parts.add(part);
         }
-        PendingRequest merged = new PendingRequest(client);
+        PendingRequest merged = client.add(null);
         merged.whenFirst = () -> {
             List<Bytes> replies = parts.stream()
                     .map(part -> ReplyWriter.write(Objects.requireNonNull(part.reply), part.isResp3))
@@ -95,7 +95,6 @@ public final class ScatterGather {
                     .<Reply>map(Reply.Encoded::new)
                     .orElseGet(() -> merge.apply(replies));
         };
-        client.pending.add(merged);
     }
 
     private static Reply sum(List<Bytes> numbers) {

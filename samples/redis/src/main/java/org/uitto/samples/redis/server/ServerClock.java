@@ -1,7 +1,12 @@
 package org.uitto.samples.redis.server;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.Reply;
 
 /**
  * The wall clock, in milliseconds, that a leader uses for the keyspace. It is monotonic, and slews toward the system
@@ -12,9 +17,10 @@ final class ServerClock implements LongUnaryOperator {
     private final long startNanos = System.nanoTime();
     private long lastNanos = startNanos;
     private long nowNanos = machineNanos();
+    private long lastMicros;
 
     private static long machineNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+        return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
     }
 
     /** Returns the time, which is at least {@code minMillis}, the time of an earlier leader. */
@@ -31,6 +37,13 @@ final class ServerClock implements LongUnaryOperator {
 
     long nowMillis() {
         return applyAsLong(0);
+    }
+
+    /** Returns the reply to {@code TIME}. It never repeats, because scripts use it as a unique id. */
+    synchronized Reply time() {
+        nowMillis();
+        lastMicros = Math.max(lastMicros + 1, TimeUnit.NANOSECONDS.toMicros(nowNanos));
+        return Reply.bulks(List.of(Bytes.of(lastMicros / 1_000_000), Bytes.of(lastMicros % 1_000_000)));
     }
 
     long upMillis() {

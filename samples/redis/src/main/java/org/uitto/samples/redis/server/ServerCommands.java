@@ -24,17 +24,15 @@ final class ServerCommands {
     private static final int DIGEST_LENGTH = 40;
 
     private final RedisServer server;
-    private final ServerClock clock;
     private final ConfigParameters parameters;
 
-    private ServerCommands(RedisServer server, ServerClock clock, RedisSettings settings) {
+    private ServerCommands(RedisServer server, RedisSettings settings) {
         this.server = server;
-        this.clock = clock;
         this.parameters = new ConfigParameters(settings, server);
     }
 
     static void addTo(LocalCommands all, RedisServer server, ServerClock clock, RedisSettings settings) {
-        ServerCommands commands = new ServerCommands(server, clock, settings);
+        ServerCommands commands = new ServerCommands(server, settings);
         Info info = new Info(server, clock, settings);
         all.add("info", -1, "loading stale", (client, arguments) -> info.of(arguments.subList(1, arguments.size())));
         String saving = "admin noscript no_multi";
@@ -51,7 +49,7 @@ final class ServerCommands {
             throw new RedisError(
                     "ERR Errors trying to SHUTDOWN. SHUTDOWN is not supported: stop the node's process instead.");
         });
-        all.add("time", 1, "loading stale fast", (client, arguments) -> commands.time());
+        all.add("time", 1, "loading stale fast", (client, arguments) -> clock.time());
         all.add("wait", 3, "noscript", (client, arguments) -> commands.awaitReplicas(arguments));
         all.add("role", 1, "noscript loading stale fast", (client, arguments) -> commands.role());
         all.addContainer("function", "noscript");
@@ -82,11 +80,6 @@ final class ServerCommands {
             server.statistics().reset();
             return Reply.OK;
         });
-    }
-
-    private Reply time() {
-        long now = clock.nowMillis();
-        return Reply.array(Reply.of(Bytes.of(now / 1000)), Reply.of(Bytes.of(now % 1000 * 1000)));
     }
 
     /** Every acknowledged write is already durable on a majority: the leader and at least half of the other nodes. */

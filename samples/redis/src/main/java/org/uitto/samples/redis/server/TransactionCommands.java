@@ -56,7 +56,7 @@ final class TransactionCommands {
         if (client.transaction != null) {
             throw new RedisError("ERR MULTI calls can not be nested");
         }
-        client.transaction = new Client.Transaction(client.watchedSlot());
+        client.transaction = new Client.Transaction(client.watchedSlot(), client.reader.maxBytes());
         return Reply.OK;
     }
 
@@ -71,8 +71,8 @@ final class TransactionCommands {
             throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
         }
         if (transaction.isTooLarge()) {
-            throw new RedisError("EXECABORT Transaction discarded because it has more than "
-                    + Client.Transaction.MAX_BYTES + " bytes.");
+            throw new RedisError("EXECABORT Transaction discarded because it has more than " + transaction.maxBytes
+                    + " bytes (uitto-redis.max-request-bytes).");
         }
         List<List<Bytes>> commands = new ArrayList<>();
         boolean isReading = true;

@@ -12,7 +12,7 @@ class KeyspaceNotifierTest {
     private final CommandRunner redis = new CommandRunner();
 
     private String published() {
-        return redis.state().backlog().after(0).stream()
+        return redis.state().backlog().after(0).orElseThrow().stream()
                 .map(message -> message.channel() + " " + message.content())
                 .collect(Collectors.joining(", "));
     }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,11 @@ class ReplicatedRedisTest {
 
         @Override
         public void committed(Keyspace state) {}
+
+        @Override
+        public Answers hold(ActorRef<Answers> replyTo, Answers answers) {
+            return answers;
+        }
 
         @Override
         public void served(Map<Long, Reply> replies) {}
@@ -205,5 +211,14 @@ class ReplicatedRedisTest {
 
         assertEquals("*-1\r\n", replyOf(ask("a", Request.cancel(1, false))).toString());
         assertEquals(ELSEWHERE, ask("a", Request.cancel(1, false)));
+    }
+
+    @Test
+    void aRejectedWriteDoesNotAbortATransaction() {
+        Request transaction = transactionWatching(Keyspace.EMPTY);
+
+        withKey("never committed");
+
+        assertEquals("*0\r\n", execute(transaction).toString());
     }
 }

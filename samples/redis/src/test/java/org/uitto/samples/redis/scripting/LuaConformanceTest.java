@@ -32,4 +32,12 @@ class LuaConformanceTest {
         assertTrue(lines.size() > 200);
         assertEquals("", String.join("\n", differences));
     }
+
+    @Test
+    void compilesLongLiterals() {
+        String text = "a\\n".repeat(50_000);
+
+        assertEquals(
+                ":250000", new ScriptRunner(ScriptRunner.GENEROUS).eval("return #'" + text + "' + #[[" + text + "]]"));
+    }
 }

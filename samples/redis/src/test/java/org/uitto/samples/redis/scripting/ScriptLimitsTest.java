@@ -8,18 +8,16 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.samples.redis.CountingBlockContext;
 import org.uitto.samples.redis.commands.ExecutionContext;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Reply;
-import scala.Function0;
 import scala.concurrent.BlockContext;
-import scala.concurrent.CanAwait;
 
 /** A script that exceeds a limit fails without an effect, whichever way it spends the resource. */
 @Timeout(300)
@@ -49,6 +47,8 @@ class ScriptLimitsTest {
                 "string.find(('a'):rep(100), ('.-'):rep(30) .. 'b')",
                 "string.find(('a'):rep(1e6), ('a'):rep(5e5) .. 'b', 1, true)",
                 "table.insert({}, -2^31, 1)",
+                "local t = {} t[1], t[2] = t, t return t",
+                "redis.call('set', ('a'):rep(2e5), 1) redis.pcall('keys', '*' .. ('a'):rep(1e5) .. 'b')",
                 "local t = {} t.a, t.b, t.c, t.d = t, t, t, t cmsgpack.pack(t)"
             })
     void endsAtTheTimeLimit(String script) {
@@ -137,19 +137,12 @@ class ScriptLimitsTest {
 
     @Test
     void aSlowBatchReleasesTheEventLoopOnce() {
-        AtomicInteger releases = new AtomicInteger();
-        BlockContext loop = new BlockContext() {
-            @Override
-            public <T> T blockOn(Function0<T> thunk, CanAwait permission) {
-                releases.incrementAndGet();
-                return thunk.apply();
-            }
-        };
+        CountingBlockContext loop = new CountingBlockContext();
         ExecutionContext batch = new ScriptRunner(SHORT).newBatch();
 
         BlockContext.withBlockContext(loop, () -> batch.runAll(Collections.nCopies(2, eval("while true do end"))));
 
-        assertEquals(1, releases.get());
+        assertEquals(1, loop.releases());
     }
 
     @Test

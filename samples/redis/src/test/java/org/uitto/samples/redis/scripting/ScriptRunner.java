@@ -120,4 +120,9 @@ final class ScriptRunner implements ScriptHost, Environment {
     public boolean isFull(Keyspace current) {
         return isFull;
     }
+
+    @Override
+    public Reply time() {
+        return Reply.bulks(List.of(Bytes.of(1_700_000_000), Bytes.of(0)));
+    }
 }

@@ -126,4 +126,22 @@ class RequestBatcherTest {
         assertSame(reason, outcomes.get(0).failure());
         assertEquals(List.of(List.of(2L)), sentBatches);
     }
+
+    @Test
+    void neverRetriesARequestBehindALaterOneOfItsClient() {
+        open();
+        Client pipelining = PendingRequestsTest.client();
+        add(pipelining, false);
+        write();
+        add(pipelining, false);
+        runPendingTasks();
+        answers.get(0).completeExceptionally(new IllegalStateException("Rejected"));
+        runPendingTasks();
+        RequestBatcher.Batch rejected = outcomes.get(0).batch();
+
+        assertEquals(rejected.requests.subList(0, 1), batcher.retryIndividually(rejected));
+        batcher.onCompleted(rejected);
+
+        assertEquals(List.of(List.of(1L, 2L), List.of(3L), List.of(2L)), sentBatches);
+    }
 }

@@ -1,8 +1,13 @@
 package org.uitto.samples.redis.types;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.samples.redis.commands.CommandTable;
@@ -34,5 +39,21 @@ class KeyspaceTest {
         long counted = context.state().bytes() / COUNT;
 
         assertTrue(counted * 4 >= taken, () -> counted + " for " + taken);
+    }
+
+    @Test
+    void aSnapshotRevealsThatMessagesAreMissing() {
+        PubSubBacklog backlog = PubSubBacklog.EMPTY;
+        for (int i = 0; i < 10_001; i++) {
+            backlog = backlog.plus(new PubSubBacklog.Message(Bytes.EMPTY, Bytes.of(i)), false);
+        }
+        Output output = new Output(64, -1);
+        backlog.write(output);
+
+        PubSubBacklog installed = PubSubBacklog.read(new Input(output.toBytes()));
+
+        assertEquals(backlog, installed);
+        assertEquals(10_000, installed.after(1).orElseThrow().size());
+        assertEquals(Optional.empty(), installed.after(0));
     }
 }

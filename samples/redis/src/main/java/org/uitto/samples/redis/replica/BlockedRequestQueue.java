@@ -3,12 +3,14 @@ package org.uitto.samples.redis.replica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +33,15 @@ public final class BlockedRequestQueue<W> {
 
     private final Map<W, Reply.Waiting> removed = new LinkedHashMap<>();
 
+    /** The arrival numbers of the waiting requests, and of those removed since the last {@link #settle}. */
+    private final Map<W, Long> arrivals = new HashMap<>();
+
+    private long arrivalCount;
+
     public void add(W waiter, Reply.Waiting blocked) {
         waiting.put(waiter, blocked);
         added.add(waiter);
+        arrivals.putIfAbsent(waiter, arrivalCount++);
         blocked.keys()
                 .forEach(key -> byKey.computeIfAbsent(
                                 new DatabaseKey(blocked.database(), key), k -> new LinkedHashSet<>())
@@ -59,14 +67,19 @@ public final class BlockedRequestQueue<W> {
         return List.copyOf(waiting.keySet());
     }
 
-    /** Confirms the changes since the last call, or rolls them back; a rollback does not restore the order. */
+    /** Confirms the changes since the last call, or rolls them back. */
     void settle(boolean isConfirmed) {
-        if (!isConfirmed) {
-            Map<W, Reply.Waiting> before = new LinkedHashMap<>(removed);
-            before.keySet().removeAll(added);
-            List.copyOf(added).forEach(this::remove);
-            before.forEach(this::add);
+        if (added.isEmpty() && removed.isEmpty()) {
+            return;
+        } else if (!isConfirmed) {
+            all().forEach(this::remove);
+            removed.keySet().stream()
+                    .filter(waiter -> !added.contains(waiter))
+                    .sorted(Comparator.comparingLong(waiter -> arrivals.getOrDefault(waiter, 0L)))
+                    .toList()
+                    .forEach(waiter -> add(waiter, Objects.requireNonNull(removed.get(waiter))));
         }
+        removed.keySet().stream().filter(waiter -> !waiting.containsKey(waiter)).forEach(arrivals::remove);
         added.clear();
         removed.clear();
     }

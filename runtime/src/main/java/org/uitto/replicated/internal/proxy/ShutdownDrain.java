@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.ReplicationException;
 
 /**
@@ -67,7 +68,7 @@ public final class ShutdownDrain implements Extension {
                         .thenCompose(isDrained ->
                                 isDrained ? CompletableFuture.<Void>completedFuture(null) : request(proxies, true))
                         .thenApply(done -> failHeld()));
-        var unused = system.getWhenTerminated().thenRun(this::failHeld);
+        var unused = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::failHeld);
     }
 
     private Done failHeld() {

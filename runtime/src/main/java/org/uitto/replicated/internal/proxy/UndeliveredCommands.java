@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 
@@ -30,7 +31,7 @@ public final class UndeliveredCommands implements Extension {
 
     private UndeliveredCommands(ActorSystem<?> system) {
         this.system = system;
-        var unused = system.getWhenTerminated().thenRun(this::logTotal);
+        var unused = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::logTotal);
     }
 
     public static UndeliveredCommands get(ActorSystem<?> system) {

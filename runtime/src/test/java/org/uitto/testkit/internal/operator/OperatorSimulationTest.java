@@ -37,7 +37,7 @@ class OperatorSimulationTest {
 
     /** Later seeds that notice a mutation. In seed 38 the survivor of a recovery has entries that the lost history replaced. */
     @ParameterizedTest
-    @ValueSource(longs = {38, 46})
+    @ValueSource(longs = {38, 46, 52})
     void aSeedThatFoundAFaultKeepsTheInvariants(long seed) {
         assertTrue(OperatorSimulation.run(seed).operationCount() > 0);
     }

@@ -30,7 +30,8 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
         Store store = Store.EMPTY.with(Lease.granted(7, 60, 0));
         for (int i = 0; i < 6; i++) {
             RevisionBuilder revision = new RevisionBuilder(store);
-            revision.put(bytes("k" + i % 4), bytes("v"), i == 3 ? 7 : 0);
+            var key = bytes("k" + i % 4);
+            revision.put(key, revision.keys().get(key), bytes("v"), i == 3 ? 7 : 0);
             revision.delete(new KeySpan(bytes("k" + (i + 2) % 8), ByteString.EMPTY));
             store = revision.build();
         }
@@ -47,7 +48,7 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
             auth = change.applyTo(auth);
         }
         RevisionBuilder large = new RevisionBuilder(store);
-        large.put(bytes("needs a branch and an overflow page"), bytes("x".repeat(4_200)), 0);
+        large.put(bytes("needs a branch and an overflow page"), null, bytes("x".repeat(4_200)), 0);
         return List.of(compact(export(store)), compact(export(store.with(auth).compacted(4))), export(large.build()));
     }
 

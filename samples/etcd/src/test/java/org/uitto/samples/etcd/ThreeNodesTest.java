@@ -96,18 +96,21 @@ class ThreeNodesTest {
     @Test
     void everyNodeListsTheAlarmWhileOneIsAtItsMemoryLimit(@TempDir Path folder) throws InterruptedException {
         byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 50)];
-        start(folder, "", "", "uitto.memory.limit = 1%");
-        JsonClient client = JsonClient.of(nodes.get(0).endpoint());
-        System.gc(); // The limit applies to the live objects.
+        try {
+            start(folder, "", "", "uitto.memory.limit = 1%");
+            JsonClient client = JsonClient.of(nodes.get(0).endpoint());
+            System.gc(); // The limit applies to the live objects.
 
-        await(() -> client.error("kv/put", "{'key':<k>}").equals(EtcdError.NO_SPACE.message()));
+            await(() -> client.error("kv/put", "{'key':<k>}").equals(EtcdError.NO_SPACE.message()));
 
-        for (EmbeddedEtcd node : nodes) {
-            await(() -> client.at(node.endpoint())
-                    .ok("maintenance/alarm", "{}")
-                    .findValuesAsText("alarm")
-                    .equals(List.of("NOSPACE")));
+            for (EmbeddedEtcd node : nodes) {
+                await(() -> client.at(node.endpoint())
+                        .ok("maintenance/alarm", "{}")
+                        .findValuesAsText("alarm")
+                        .equals(List.of("NOSPACE")));
+            }
+        } finally {
+            Reference.reachabilityFence(ballast);
         }
-        Reference.reachabilityFence(ballast);
     }
 }

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.fail;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.ShardingEnvelope;
@@ -141,6 +143,7 @@ class CommandOrderSimulationTest {
     }
 
     @Tag("long")
+    @Timeout(value = 90, unit = TimeUnit.MINUTES)
     @Test
     void tenThousandSeedsKeepTheInvariants() throws InterruptedException {
         search(actor(), 1, 5_000);

@@ -69,6 +69,7 @@
     <netty.version>4.2.17.Final</netty.version>
     <junit.version>5.14.4</junit.version>
     <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <selenium.version>4.40.0</selenium.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -236,6 +237,12 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,7 +1,6 @@
 package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -9,12 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.PoisonPill;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +18,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 
-/** Tests groups whose messages share batches, from the upgrade on. */
+/** Tests several groups that receive small batches of commands at the same time. */
 @Tag("thorough")
 @Timeout(180)
 class BatchedGroupsTest extends LoopbackGroups {
@@ -83,29 +77,5 @@ class BatchedGroupsTest extends LoopbackGroups {
         cluster.stop("b"); // The restarted node is now needed for every commit.
 
         incrementAll("client", () -> {});
-    }
-
-    @Test
-    void repliesUseBatchesOnlyAfterTheUpgrade() throws Exception {
-        GROUPS.forEach(this::startCounter);
-        cluster.startClient("client");
-        incrementAll("client", () -> {});
-        Adapter.toClassic(cluster.system("client"))
-                .actorSelection("/system/uitto-batches~*")
-                .tell(PoisonPill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
-
-        incrementAll("client", () -> {});
-        upgradeAll();
-
-        CompletionStage<Long> reply = asked("client", GROUPS.get(0), replyTo -> new Counter.Increment(1, replyTo));
-        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, () -> {
-            assertEquals(
-                    sentCount + 1,
-                    asked("a", GROUPS.get(0), Counter.GetValue::new)
-                            .toCompletableFuture()
-                            .join());
-            return null;
-        });
-        assertThrows(TimeoutException.class, () -> reply.toCompletableFuture().get(200, TimeUnit.MILLISECONDS));
     }
 }

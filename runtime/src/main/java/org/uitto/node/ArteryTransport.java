@@ -17,7 +17,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.AppendEntries;
-import org.uitto.core.PeerMessage.AppendEntriesReply;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.HeartbeatReply;
 import org.uitto.core.PeerMessage.Hello;
@@ -29,14 +28,11 @@ import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.node.NodeHub.Outgoing;
 import org.uitto.node.NodeHub.Quiesces;
 import org.uitto.node.NodeHub.Wakes;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.pieces.MessageBatching;
-import org.uitto.pieces.Route;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
@@ -47,8 +43,7 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  * selection, at all of its candidate addresses. Used by the group's Raft actor and by its snapshot actor.
  *
  * <p>Hello messages, and heartbeats that no request is waiting for, go through the {@link NodeHub}, batched with those
- * of other groups. From protocol version 3 on, the other messages to a Raft actor are batched too, but without a
- * delay; see {@link MessageBatching}.
+ * of other groups.
  */
 @InternalApi
 public final class ArteryTransport implements PeerTransport {
@@ -58,23 +53,11 @@ public final class ArteryTransport implements PeerTransport {
     private final GroupId group;
     private final GroupContacts contacts;
     private final ActorRef<NodeHub.Message> hub;
-    private final Map<ReplicaAddress, Peer> peers = new HashMap<>();
+    private final Map<ReplicaAddress, ActorRef<RaftInput>> peers = new HashMap<>();
     private final Map<ReplicaAddress, ActorRef<SnapshotTransfer>> snapshots = new ConcurrentHashMap<>();
     private final Discovery discovery;
     private final LargeMessages messages;
     private final SnapshotChannelSelector snapshotChannels = new SnapshotChannelSelector();
-    private final IntSupplier agreedVersion;
-    private final Route batched;
-
-    /** The Raft actor of one incarnation of a peer. */
-    private static final class Peer {
-        final ActorRef<RaftInput> raft;
-        Route route = Route.DIRECT;
-
-        Peer(ActorRef<RaftInput> raft) {
-            this.raft = raft;
-        }
-    }
 
     /**
      * Describes the search for an existing group that precedes a bootstrap.
@@ -95,7 +78,6 @@ public final class ArteryTransport implements PeerTransport {
      *
      * @param contacts the addresses of its nodes
      * @param hub this node's hub
-     * @param agreedVersion the protocol version of the group
      */
     public ArteryTransport(
             ActorSystem<?> system,
@@ -103,8 +85,7 @@ public final class ArteryTransport implements PeerTransport {
             GroupId group,
             GroupContacts contacts,
             ActorRef<NodeHub.Message> hub,
-            Discovery discovery,
-            IntSupplier agreedVersion) {
+            Discovery discovery) {
         this.system = system;
         this.resolver = ActorRefResolver.get(system);
         this.members = members;
@@ -113,8 +94,20 @@ public final class ArteryTransport implements PeerTransport {
         this.hub = hub;
         this.discovery = discovery;
         this.messages = LargeMessages.get(system);
-        this.agreedVersion = agreedVersion;
-        this.batched = MessageBatching.get(system).routeFor(group.value());
+    }
+
+    /** @deprecated the transport does not depend on the protocol version */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public ArteryTransport(
+            ActorSystem<?> system,
+            Members members,
+            GroupId group,
+            GroupContacts contacts,
+            ActorRef<NodeHub.Message> hub,
+            Discovery discovery,
+            IntSupplier agreedVersion) {
+        this(system, members, group, contacts, hub, discovery);
     }
 
     /**
@@ -130,14 +123,7 @@ public final class ArteryTransport implements PeerTransport {
             GroupId group,
             GroupContacts contacts,
             ActorRef<NodeHub.Message> hub) {
-        this(
-                system,
-                members,
-                group,
-                contacts,
-                hub,
-                new Discovery(List.of(), () -> Duration.ZERO),
-                () -> ProtocolVersion.FIRST);
+        this(system, members, group, contacts, hub, new Discovery(List.of(), () -> Duration.ZERO));
     }
 
     @Override
@@ -145,15 +131,9 @@ public final class ArteryTransport implements PeerTransport {
         contacts.heardFrom(node, address);
     }
 
-    /** Checks the peer's version too: one that is too old must still receive the configuration that makes it halt. */
-    @Override
-    public void onPeerVersion(NodeId node, int version) {
-        if (Math.min(version, agreedVersion.getAsInt()) >= ProtocolVersion.THIRD) {
-            contacts.addressOf(node)
-                    .filter(ReplicaAddress::isExact)
-                    .ifPresent(address -> peerAt(address).route = batched);
-        }
-    }
+    /** @deprecated has no effect */
+    @Deprecated
+    public void onPeerVersion(NodeId node, int version) {}
 
     @Override
     public Optional<String> whereabouts(NodeId node) {
@@ -229,18 +209,14 @@ public final class ArteryTransport implements PeerTransport {
         }
     }
 
-    private void send(Peer peer, PeerEnvelope envelope) {
+    private void send(ActorRef<RaftInput> peer, PeerEnvelope envelope) {
         PeerMessage message = envelope.message();
         if (message instanceof AppendEntries entries) {
             // Must not overtake a large, chunked AppendEntries: the follower would reject it.
             int lengthBytes = Math.toIntExact(EntryBatch.lengthBytesOf(entries.batches()));
-            messages.tellUrgently(peer.route, peer.raft, envelope, lengthBytes, entries.lastIndex());
-        } else if (message instanceof AppendEntriesReply
-                || message instanceof Heartbeat
-                || message instanceof HeartbeatReply) {
-            peer.route.tell(peer.raft, envelope, 0);
+            messages.tellUrgently(peer, envelope, lengthBytes, entries.lastIndex());
         } else {
-            peer.route.tellNow(peer.raft, envelope); // Part of an election, or a snapshot offer of unknown size.
+            peer.tell(envelope);
         }
     }
 
@@ -296,8 +272,7 @@ public final class ArteryTransport implements PeerTransport {
         return resolver.resolveActorRef(members.snapshotsPath(group, address));
     }
 
-    private Peer peerAt(ReplicaAddress address) {
-        return peers.computeIfAbsent(
-                address, added -> new Peer(resolver.resolveActorRef(members.raftPath(group, added))));
+    private ActorRef<RaftInput> peerAt(ReplicaAddress address) {
+        return peers.computeIfAbsent(address, added -> resolver.resolveActorRef(members.raftPath(group, added)));
     }
 }

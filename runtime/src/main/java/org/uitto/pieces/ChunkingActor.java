@@ -139,7 +139,7 @@ final class ChunkingActor extends AbstractBehavior<Object> {
     private void startNext(PeerQueue queue) {
         for (QueuedMessage next = queue.next(); next != null; next = queue.next()) {
             if (next.lengthBytes() <= maxUnchunkedBytes) {
-                next.route().tell(next.to(), next.message(), next.lengthBytes());
+                next.to().tell(next.message());
                 onDone.accept(next);
             } else {
                 startTransfer(queue, next);

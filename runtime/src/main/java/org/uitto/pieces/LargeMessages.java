@@ -132,16 +132,10 @@ public final class LargeMessages implements Extension {
      * Sends {@code message}, whose size is about {@code lengthBytes}. Drops it if too many large messages are queued.
      */
     public <T> void tell(ActorRef<T> to, T message, int lengthBytes) {
-        tell(Route.DIRECT, to, message, lengthBytes);
-    }
-
-    /** Like {@link #tell(ActorRef, Object, int)}; a message that fits into a frame takes {@code route}. */
-    public <T> void tell(Route route, ActorRef<T> to, T message, int lengthBytes) {
         if (lengthBytes <= maxUnchunkedBytes || isLocal(to)) {
-            route.tell(to, message, lengthBytes);
+            to.tell(message);
         } else {
-            enqueue(new QueuedMessage(
-                    to.unsafeUpcast(), message, lengthBytes, nextKey.getAndDecrement(), false, route));
+            enqueue(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, nextKey.getAndDecrement(), false));
         }
     }
 
@@ -153,12 +147,7 @@ public final class LargeMessages implements Extension {
      *     {@code to}
      */
     public <T> void tellInOrder(ActorRef<T> to, T message, int lengthBytes, long name) {
-        tellInOrder(Route.DIRECT, to, message, lengthBytes, name);
-    }
-
-    /** Like {@link #tellInOrder(ActorRef, Object, int, long)}; a message that fits into a frame takes {@code route}. */
-    public <T> void tellInOrder(Route route, ActorRef<T> to, T message, int lengthBytes, long name) {
-        tellInOrder(route, to, message, lengthBytes, name, false);
+        tellInOrder(to, message, lengthBytes, name, false);
     }
 
     /**
@@ -166,19 +155,35 @@ public final class LargeMessages implements Extension {
      * reassembly capacity.
      */
     public <T> void tellUrgently(ActorRef<T> to, T message, int lengthBytes, long name) {
-        tellUrgently(Route.DIRECT, to, message, lengthBytes, name);
+        tellInOrder(to, message, lengthBytes, name, true);
     }
 
-    /** Like {@link #tellUrgently(ActorRef, Object, int, long)}; a message that fits into a frame takes {@code route}. */
+    /** @deprecated the route is ignored */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public <T> void tell(Route route, ActorRef<T> to, T message, int lengthBytes) {
+        tell(to, message, lengthBytes);
+    }
+
+    /** @deprecated the route is ignored */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public <T> void tellInOrder(Route route, ActorRef<T> to, T message, int lengthBytes, long name) {
+        tellInOrder(to, message, lengthBytes, name);
+    }
+
+    /** @deprecated the route is ignored */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public <T> void tellUrgently(Route route, ActorRef<T> to, T message, int lengthBytes, long name) {
-        tellInOrder(route, to, message, lengthBytes, name, true);
+        tellUrgently(to, message, lengthBytes, name);
     }
 
-    private <T> void tellInOrder(Route route, ActorRef<T> to, T message, int lengthBytes, long name, boolean isUrgent) {
+    private <T> void tellInOrder(ActorRef<T> to, T message, int lengthBytes, long name, boolean isUrgent) {
         if ((lengthBytes <= maxUnchunkedBytes && (waiting.isEmpty() || !waiting.containsKey(to))) || isLocal(to)) {
-            route.tell(to, message, lengthBytes);
+            to.tell(message);
         } else {
-            enqueue(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, name, isUrgent, route));
+            enqueue(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, name, isUrgent));
         }
     }
 
@@ -223,7 +228,6 @@ public final class LargeMessages implements Extension {
     }
 
     private void enqueue(QueuedMessage queued) {
-        queued.route().flush(); // Otherwise the chunks could overtake an earlier message.
         waiting.merge(queued.to(), 1, Integer::sum);
         if (!queued.isDroppable() || droppableBytes.addAndGet(queued.lengthBytes()) <= capacityBytes) {
             startedActor().tell(queued);

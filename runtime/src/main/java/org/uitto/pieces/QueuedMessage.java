@@ -10,9 +10,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param key the deduplication key: a message is not queued twice with the same key and recipient. Negative if the
  *     caller gave none
  * @param isUrgent whether a whole group waits for it
- * @param route sends it if it fits into a frame
  */
-record QueuedMessage(ActorRef<Object> to, Object message, int lengthBytes, long key, boolean isUrgent, Route route)
+record QueuedMessage(ActorRef<Object> to, Object message, int lengthBytes, long key, boolean isUrgent)
         implements NoSerializationVerificationNeeded {
     /**
      * Returns whether the message may be dropped when the queue is full. Callers that give keys do their own flow

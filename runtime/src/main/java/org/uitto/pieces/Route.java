@@ -4,10 +4,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The way in which messages that fit into a frame reach their recipient: {@link #DIRECT directly}, or
- * {@linkplain MessageBatching#routeFor in batches}. Messages from one sender to one recipient keep their order only if
- * they take the same route.
+ * The way in which messages that fit into a frame reach their recipient.
+ *
+ * @deprecated all messages are sent directly; use {@link ActorRef#tell}
  */
+@Deprecated
 @InternalApi
 public interface Route {
     /** Sends each message by itself, which all versions support. */

@@ -1,6 +1,6 @@
 /**
  * Fits messages to the frames of Pekko remoting. Large messages are split into chunks, with which other messages are
- * interleaved. Small messages of many groups are combined into batches.
+ * interleaved. The batches of small messages that release 0.3 sends are unpacked.
  */
 @NullMarked
 package org.uitto.pieces;

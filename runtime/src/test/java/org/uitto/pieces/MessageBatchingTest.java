@@ -25,7 +25,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.pieces.MessageBatch.Item;
 
-/** Tests message batches between two actor systems with the smallest frames and several inbound lanes. */
+/** Tests the receipt of the message batches of release 0.3, with the smallest frames and several inbound lanes. */
 @Timeout(120)
 class MessageBatchingTest {
     public record Parcel(int number, String content) implements KryoSerializable {}
@@ -48,7 +48,6 @@ class MessageBatchingTest {
                     .withFallback(CONFIG));
     private static final ActorTestKit THERE = ActorTestKit.create("there", CONFIG);
 
-    private final MessageBatching batching = MessageBatching.get(HERE.system());
     private final KryoCodec codec = KryoCodec.get(HERE.system());
 
     @AfterAll
@@ -75,42 +74,43 @@ class MessageBatchingTest {
                 .toList();
     }
 
-    @Test
-    void deliversMessagesOfAnySizeInOrderToEachRecipient() {
-        LargeMessages.get(THERE.system()).hub();
-        List<TestProbe<Object>> probes = List.of(THERE.createTestProbe(), THERE.createTestProbe());
-        List<ActorRef<Object>> recipients =
-                probes.stream().map(MessageBatchingTest::recipient).toList();
-        recipients.get(0).tell(new Parcel(0, "connects"));
-        probes.get(0).receiveMessage(TIMEOUT);
+    /** Sends a batch to the receiver that release 0.3 derives from the name of {@code to}. */
+    private static void sendBatch(ActorRef<Object> to, Item... items) {
+        int incarnation = Integer.parseInt(to.path().name().substring("recipient~".length()));
+        ActorRefResolver.get(HERE.system())
+                .resolveActorRef(to.path().parent() + "/uitto-batches~" + incarnation / 4096)
+                .tell(new MessageBatch(List.of(items)));
+    }
 
-        for (int number = 0; number < 300; number++) {
-            int lengthBytes = number % 100 == 50 ? 100_000 : number % 10 == 5 ? 20_000 : 700;
-            for (ActorRef<Object> to : recipients) {
-                LargeMessages.get(HERE.system())
-                        .tellInOrder(
-                                batching.routeFor(to.path().name()),
-                                to,
-                                new Parcel(number, "x".repeat(lengthBytes)),
-                                lengthBytes,
-                                number);
-            }
+    @Test
+    void deliversMessagesInOrder() {
+        TestProbe<Object> probe = THERE.createTestProbe();
+        ActorRef<Object> to = recipient(probe);
+        String name = to.path().name();
+
+        for (int number = 0; number < 300; number += 2) {
+            sendBatch(
+                    to,
+                    new Item(name, new Parcel(number, "x".repeat(number * 50))),
+                    new Item(name, new Parcel(number + 1, "")));
         }
 
-        probes.forEach(probe -> assertEquals(IntStream.range(0, 300).boxed().toList(), numbers(probe, 300)));
+        assertEquals(IntStream.range(0, 300).boxed().toList(), numbers(probe, 300));
     }
 
     @Test
     void aMessageThatCannotBeWrittenOrReadOrDeliveredLosesNoOther() {
         TestProbe<Object> probe = THERE.createTestProbe();
         ActorRef<Object> to = recipient(probe);
-        ActorRef<Object> missing = ActorRefResolver.get(HERE.system()).resolveActorRef(to.path() + "/missing");
+        String name = to.path().name();
 
-        batching.routeFor("one").tell(to, new Parcel(1, ""), 0);
-        batching.routeFor("two").tell(to, new Newer(2), 0);
-        batching.routeFor("three").tell(to, new ArrayList<>(List.of(new Object())), 0);
-        batching.routeFor("four").tell(missing, new Parcel(4, ""), 0);
-        batching.routeFor("five").tell(to, new Parcel(5, ""), 0);
+        sendBatch(
+                to,
+                new Item(name, new Parcel(1, "")),
+                new Item(name, new Newer(2)),
+                new Item(name, new ArrayList<>(List.of(new Object()))),
+                new Item(name + "/missing", new Parcel(4, "")),
+                new Item(name, new Parcel(5, "")));
 
         assertEquals(List.of(1, 5), numbers(probe, 2));
     }
@@ -137,8 +137,9 @@ class MessageBatchingTest {
             MessageBatching.get(THERE.system()).nextIncarnation(receivers::add);
         }
         TestProbe<Object> probe = THERE.createTestProbe();
+        ActorRef<Object> to = recipient(probe);
 
-        batching.routeFor("one").tell(recipient(probe), new Parcel(1, ""), 0);
+        sendBatch(to, new Item(to.path().name(), new Parcel(1, "")));
 
         assertEquals(List.of(1), numbers(probe, 1));
     }

@@ -23,9 +23,6 @@ public interface PeerTransport {
     /** Records the address that {@code node} advertised in a message. */
     default void heardFrom(NodeId node, String contact) {}
 
-    /** Records the protocol version that {@code node} declared in the message that was just passed to {@link #heardFrom}. */
-    default void onPeerVersion(NodeId node, int version) {}
-
     /**
      * Returns the {@code host:port} that {@code node}, which may be this one, advertises; empty if no message from it
      * has arrived.

@@ -192,9 +192,6 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             return decide(rules -> rules.onBygone(message.from(), envelope.start()));
         }
         node.setup.transport().heardFrom(message.from(), envelope.contact());
-        node.setup
-                .transport()
-                .onPeerVersion(message.from(), envelope.senderInfo().version());
         boolean hasRestarted = start == SenderIncarnation.RESTARTED || start == SenderIncarnation.NEW_STORAGE;
         if (hasRestarted) {
             onPeerRestarted(message.from(), start == SenderIncarnation.NEW_STORAGE);

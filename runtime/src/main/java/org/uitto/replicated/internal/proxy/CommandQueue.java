@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.pieces.Route;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -60,10 +59,6 @@ final class CommandQueue {
     private final TreeMap<Long, EarlyResult> early = new TreeMap<>();
 
     private Optional<Long> session = Optional.empty();
-    private Route route = Route.DIRECT;
-
-    /** The route of the batches in flight. Another one waits for them, because it could overtake them. */
-    private Route routeOfSent = Route.DIRECT;
 
     private long latestTerm;
     private boolean wasLeaderUnready;
@@ -111,11 +106,6 @@ final class CommandQueue {
         maxCommandSize = messages.atLeast(packer.limit());
     }
 
-    /** Sets the route to the leader. */
-    void useRoute(Route toLeader) {
-        route = toLeader;
-    }
-
     void add(PendingCommand command) {
         waiting.add(command);
     }
@@ -141,7 +131,7 @@ final class CommandQueue {
     boolean canSend() {
         return !waiting.isEmpty()
                 && !throttle.isWaiting()
-                && (sent.size() < (route.equals(routeOfSent) ? settings.maxBatchesInFlight() : 1) || isRetryAwaited());
+                && (sent.size() < settings.maxBatchesInFlight() || isRetryAwaited());
     }
 
     /** Returns whether the next command is a retry that all batches in flight are queued behind on the leader. */
@@ -171,7 +161,7 @@ final class CommandQueue {
             packer.limitCount(Integer.MAX_VALUE);
         } else if (sessionRequest.isDue(nowNanos)) {
             sessionRequest.attempted(nowNanos);
-            route.tell(leader, new OpenSession(returnAddress), 0);
+            leader.tell(new OpenSession(returnAddress));
         }
     }
 
@@ -195,7 +185,6 @@ final class CommandQueue {
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 batch.whenComplete(throttle.onSent(commands.size() == 1 && sent.isEmpty()));
                 sent.add(batch);
-                routeOfSent = route;
                 BatchHeader header = new BatchHeader(
                         inSession,
                         term,
@@ -207,7 +196,6 @@ final class CommandQueue {
                         true);
                 CommandPayload payload = packed.get().payload();
                 messages.tellInOrder(
-                        route,
                         leader,
                         new CommandBatch(returnAddress, header, payload),
                         CommandPacker.lengthBytesOf(payload),

@@ -35,7 +35,6 @@ final class LeaderFinder {
     private long latestTerm;
     private boolean isReportedSinceRefresh;
     private boolean supportsChunking;
-    private boolean supportsBatching;
 
     LeaderFinder(
             ReplicaLocator locator, ProxySettings settings, ActorRef<ProxyInput> returnAddress, ProxyLimits limits) {
@@ -71,9 +70,6 @@ final class LeaderFinder {
         }
         latestTerm = info.term();
         isReportedSinceRefresh = true;
-        // A follower may not know of the upgrade yet, but a replica without a lineage runs an earlier release.
-        supportsBatching =
-                info.acceptsBatches() || (supportsBatching && info.lineage().isPresent());
         leader = info.contact().map(contact -> new KnownLeader(info.term(), contact));
         return true;
     }
@@ -81,11 +77,6 @@ final class LeaderFinder {
     /** Returns whether the group has reported that it accepts chunked commands. */
     boolean supportsChunking() {
         return supportsChunking;
-    }
-
-    /** Returns whether the leader accepts message batches. */
-    boolean supportsBatching() {
-        return supportsBatching;
     }
 
     /** Forgets the known leader if its term is at most {@code term}. */
@@ -99,7 +90,6 @@ final class LeaderFinder {
     void leaveHistory() {
         latestTerm = 0;
         supportsChunking = false;
-        supportsBatching = false;
         forget();
     }
 

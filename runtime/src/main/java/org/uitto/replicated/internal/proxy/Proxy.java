@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.pieces.MessageBatching;
-import org.uitto.pieces.Route;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -109,7 +107,6 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private final ProxyLineageSelector history = new ProxyLineageSelector();
     private final ReadTokens tokens;
-    private final Route batched;
 
     private boolean flushScheduled;
     private boolean ticking;
@@ -135,7 +132,6 @@ public final class Proxy extends AbstractBehavior<Object> {
                 returnAddress,
                 commands.timeouts(),
                 replica -> messages.isComing(returnAddress, replica));
-        this.batched = MessageBatching.get(context.getSystem()).routeFor(setup.group());
         this.tokens = new ReadTokens(setup.group(), history);
         this.rejections = new RejectedCommandLogger(context::getLog);
         this.undelivered = UndeliveredCommands.get(context.getSystem()).reporterFor(setup.group(), self);
@@ -523,9 +519,6 @@ public final class Proxy extends AbstractBehavior<Object> {
             commands.enableChunking();
         }
         if (isLeader) {
-            Route route = leaders.supportsBatching() ? batched : Route.DIRECT;
-            commands.useRoute(route);
-            reads.useRoute(route);
             history.confirm(info, now());
             commands.onLeader(info.term());
             passOnOutcomes();

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.pieces.Route;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -52,7 +51,6 @@ final class ReadQueue {
     private final TreeMap<Long, ArrayDeque<PendingCommand>> ready = new TreeMap<>();
 
     private final List<SentReads> sent = new ArrayList<>();
-    private Route route = Route.DIRECT;
     private int replica;
     private int waitingCount;
     private long nextTicket = 1;
@@ -91,11 +89,6 @@ final class ReadQueue {
     /** Returns whether any waiting read needs the leader. */
     boolean needsLeader() {
         return pendingRequest.isPresent() || !needsIndex.isEmpty() || ready.containsKey(ReadBatch.BY_LEASE);
-    }
-
-    /** Sets the route to the leader. */
-    void useRoute(Route toLeader) {
-        route = toLeader;
     }
 
     /** Queues a read. */
@@ -150,8 +143,7 @@ final class ReadQueue {
             pendingRequest = Optional.of(new IndexRequest(nextTicket++, nowNanos, needsIndex));
             needsIndex = new ArrayList<>();
             indexBackoff.attempted(nowNanos);
-            route.tell(
-                    leader, new GetReadIndex(returnAddress, pendingRequest.get().ticket()), 0);
+            leader.tell(new GetReadIndex(returnAddress, pendingRequest.get().ticket()));
         }
     }
 
@@ -161,8 +153,7 @@ final class ReadQueue {
     }
 
     private void sendToLeader(ActorRef<ReplicaInput> leader, long nowNanos) {
-        take(ReadBatch.BY_LEASE, leader, nowNanos)
-                .ifPresent(batch -> route.tell(leader, batch, CommandPacker.lengthBytesOf(batch.payload())));
+        take(ReadBatch.BY_LEASE, leader, nowNanos).ifPresent(leader::tell);
     }
 
     /**

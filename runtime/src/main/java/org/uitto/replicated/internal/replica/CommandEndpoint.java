@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.pieces.MessageBatching;
-import org.uitto.pieces.Route;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -44,9 +41,8 @@ final class CommandEndpoint<Command, Event, State> {
     private final CommandBatchHandler<Command, Event, State> batches;
     private final ReplyBatcher replies;
     private final BooleanSupplier mustHoldCommands;
-    private final LeaderNotifier watch;
+    private final LeaderNotifier watch = new LeaderNotifier();
     private final EventAndReplySizeLimits limits;
-    private final Route batched;
 
     private long term;
     private Optional<NodeId> leader = Optional.empty();
@@ -77,26 +73,12 @@ final class CommandEndpoint<Command, Event, State> {
         this.replies = replies;
         this.mustHoldCommands = mustHoldCommands;
         this.limits = limits;
-        this.batched = MessageBatching.get(codec.system())
-                .routeFor(setup.consistencyCheck().group().value());
-        this.watch = new LeaderNotifier((proxy, info) -> limits.routeTo(proxy).tellNow(proxy, info));
     }
 
     /** Records that the group now accepts chunked messages, and notifies the proxies. */
     void enableChunking() {
         limits.enableChunking();
         watch.onUpgraded(leaderIs());
-        checkBatching();
-    }
-
-    /** Starts to use message batches, and notifies the proxies, if the group has just agreed on protocol version 3. */
-    private void checkBatching() {
-        if (!limits.isBatchingEnabled()
-                && limits.isChunkingEnabled()
-                && setup.version().isAtLeast(ProtocolVersion.THIRD)) {
-            limits.enableBatching(batched);
-            watch.onUpgraded(leaderIs());
-        }
     }
 
     /** Sets the lineage that proxies receive together with the leader. */
@@ -203,7 +185,6 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     void handle(CommandBatch batch) {
-        checkBatching();
         if (leadership == null || leadership.term() != batch.header().term()) {
             refuse(batch);
         } else if (isTransferring || mustHoldCommands.getAsBoolean()) {
@@ -279,7 +260,6 @@ final class CommandEndpoint<Command, Event, State> {
 
     /** Replies with the current leader, and notifies the proxy of the next leader change. */
     void onLeaderQuery(GetLeader request) {
-        checkBatching();
         sendLeaderInfo(request.replyTo());
         watch.add(request.replyTo());
     }
@@ -295,7 +275,6 @@ final class CommandEndpoint<Command, Event, State> {
                 leading.flatMap(setup.contactOf()),
                 setup.contacts().get(),
                 limits.isChunkingEnabled(),
-                Optional.of(lineage),
-                limits.isBatchingEnabled());
+                Optional.of(lineage));
     }
 }

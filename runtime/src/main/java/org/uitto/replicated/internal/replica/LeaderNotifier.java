@@ -4,7 +4,6 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -23,23 +22,17 @@ final class LeaderNotifier {
 
     private final Set<ActorRef<ProxyInput>> proxies = new LinkedHashSet<>();
 
-    /** All proxies that have ever asked, until they are notified that the group accepts message batches. */
+    /** All proxies that have ever asked, until they are notified that the group accepts chunked messages. */
     private final Set<ActorRef<ProxyInput>> awaitingUpgrade = new LinkedHashSet<>();
 
     private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
 
-    private final BiConsumer<ActorRef<ProxyInput>, LeaderInfo> sender;
-    private boolean isFullyUpgraded;
-
-    /** @param sender sends a notification, in order with the other messages to that proxy */
-    LeaderNotifier(BiConsumer<ActorRef<ProxyInput>, LeaderInfo> sender) {
-        this.sender = sender;
-    }
+    private boolean isUpgraded;
 
     /** Subscribes {@code proxy} to the next leader change. */
     void add(ActorRef<ProxyInput> proxy) {
         add(proxy, proxies, MAX_PROXIES);
-        if (!isFullyUpgraded) {
+        if (!isUpgraded) {
             add(proxy, awaitingUpgrade, MAX_AWAITING_UPGRADE);
         }
     }
@@ -53,11 +46,11 @@ final class LeaderNotifier {
         }
     }
 
-    /** Notifies the proxies that the group now accepts chunked messages or message batches. */
+    /** Notifies the proxies that the group now accepts chunked messages. */
     void onUpgraded(LeaderInfo info) {
-        isFullyUpgraded = info.acceptsBatches();
+        isUpgraded = true;
         awaitingUpgrade.forEach(proxy -> send(proxy, info));
-        awaitingUpgrade.removeIf(proxy -> isFullyUpgraded);
+        awaitingUpgrade.clear();
     }
 
     /** Notifies the subscribers of a new leader. */
@@ -69,7 +62,7 @@ final class LeaderNotifier {
     /** Sends {@code info} to {@code proxy}, and remembers the proxy if it names a leader but no lineage yet. */
     void send(ActorRef<ProxyInput> proxy, LeaderInfo info) {
         LeaderInfo readable = info.readableBy(proxy);
-        sender.accept(proxy, readable);
+        proxy.tell(readable);
         if (readable.contact().isPresent() && readable.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
             add(proxy, awaitingLineage, MAX_PROXIES);
         }
@@ -78,7 +71,7 @@ final class LeaderNotifier {
     /** Sends {@code info}, which has a lineage, to the proxies that received a leader without one. */
     void sendLineage(LeaderInfo info) {
         awaitingLineage.forEach(proxy -> {
-            sender.accept(proxy, info);
+            proxy.tell(info);
             if (info.contact().isEmpty()) {
                 add(proxy);
             }

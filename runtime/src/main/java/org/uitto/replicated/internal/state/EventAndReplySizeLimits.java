@@ -5,10 +5,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.pieces.Route;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
@@ -23,7 +21,6 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
     private final LargeMessages messages;
     private boolean isChunkingEnabled;
     private SizeLimit events;
-    private Route route = Route.DIRECT;
 
     /** @param messages the transport to other nodes */
     public EventAndReplySizeLimits(ReplicaSettings settings, LargeMessages messages) {
@@ -42,20 +39,6 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
 
     public boolean isChunkingEnabled() {
         return isChunkingEnabled;
-    }
-
-    /** Sends to the proxies that support it through {@code batched} from now on. */
-    public void enableBatching(Route batched) {
-        route = batched;
-    }
-
-    public boolean isBatchingEnabled() {
-        return !route.equals(Route.DIRECT);
-    }
-
-    /** Returns the route of all messages to {@code proxy}. */
-    public Route routeTo(ActorRef<ProxyInput> proxy) {
-        return ProxyAddress.readsLineage(proxy) ? route : Route.DIRECT;
     }
 
     private SizeLimit chunkedLimit(SizeLimit unchunked) {
@@ -91,6 +74,6 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
 
     @Override
     public void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes) {
-        messages.tell(routeTo(proxy), proxy, results, lengthBytes);
+        messages.tell(proxy, results, lengthBytes);
     }
 }

@@ -20,6 +20,7 @@
   </licenses>
 
   <modules>
+    <module>persistence/test-support</module>
     <module>persistence</module>
     <module>runtime</module>
     <module>samples/server</module>
@@ -237,12 +238,6 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>${awaitility.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -51,6 +51,12 @@
       <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -169,6 +169,12 @@
       <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -3,6 +3,7 @@ package org.uitto;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoCodec;
@@ -79,12 +79,10 @@ class AgreedVersionTest {
             assertEquals(
                     Result.DONE, agree(client, ProtocolVersion.PRESENT, TIMEOUT).result());
 
-            TestProbe<Object> probe = TestProbe.create(client);
             for (String node : NODES) {
-                probe.awaitAssert(TIMEOUT, () -> {
-                    assertTrue(messageBytes(cluster.system(node)) > before, node);
-                    return null;
-                });
+                waitAtMost(TIMEOUT)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> assertTrue(messageBytes(cluster.system(node)) > before, node));
                 GroupStatus status = Raft.get(client)
                         .operations()
                         .status("one", cluster.contact(node), TIMEOUT)

@@ -1,11 +1,11 @@
 package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,14 +20,13 @@ class FailoverLogTest {
 
     private static void awaitReady(LoopbackCluster cluster) {
         for (String node : List.of("a", "b", "c")) {
-            TestProbe.create(cluster.system(node)).awaitAssert(Duration.ofMinutes(1), () -> {
+            waitAtMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
                 Readiness readiness = Raft.get(cluster.system(node))
                         .operations()
                         .readiness(Duration.ofSeconds(10))
                         .toCompletableFuture()
                         .join();
                 assertTrue(readiness.isReady(), readiness::toString);
-                return null;
             });
         }
     }

@@ -2,6 +2,7 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,10 +61,10 @@ class GroupsTest extends LoopbackGroups {
         joined(stopped);
         raft("b").start(ReplicatedActor.of("one", Counter::new)); // Already running.
 
-        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, () -> {
-            assertEquals(List.of(new GroupId("one")), raft("a").groups());
-            return null;
-        });
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() ->
+                        assertEquals(List.of(new GroupId("one")), raft("a").groups()));
         assertEquals(2, increment("a", "one"));
     }
 
@@ -82,15 +82,14 @@ class GroupsTest extends LoopbackGroups {
             NODES.forEach(node -> raft(node)
                     .start(ReplicatedActor.of("on-" + preferred, Counter::new).withPreferredNode(preferred)));
         }
-        TestProbe<Object> waiter = TestProbe.create(cluster.system("a"));
 
         for (String preferred : NODES) {
             String name = "on-" + preferred;
             increment("a", name);
-            waiter.awaitAssert(TIMEOUT, () -> {
-                assertEquals(Role.LEADER, statusOf(preferred, name).group().role());
-                return null;
-            });
+            waitAtMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertEquals(
+                            Role.LEADER, statusOf(preferred, name).group().role()));
             assertEquals(2, increment("a", name));
         }
     }

@@ -3,6 +3,7 @@ package org.uitto;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
@@ -76,12 +76,11 @@ class LargeStateTest {
     }
 
     private static void awaitOwnState(ActorSystem<?> node, long blocks) {
-        TestProbe.create(node).awaitAssert(TIMEOUT, () -> {
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             long found = joined(Raft.get(node)
                     .<LargeStateBehavior.Grow, Long>read(
                             NAME, Consistency.local(), replyTo -> new LargeStateBehavior.Grow(0, replyTo), TIMEOUT));
             assertEquals(blocks, found);
-            return null;
         });
     }
 

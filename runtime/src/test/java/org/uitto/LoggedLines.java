@@ -1,6 +1,6 @@
 package org.uitto;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -9,8 +9,6 @@ import ch.qos.logback.core.AppenderBase;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.LoggerFactory;
 
 /** Captures what a class logs at level INFO or above, until closed. */
@@ -42,11 +40,9 @@ final class LoggedLines implements AutoCloseable {
 
     /** Waits for a line whose start matches the regular expression {@code beginning}. */
     void await(String beginning) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (lines.stream().noneMatch(line -> line.matches(beginning + ".*"))) {
-            assertTrue(System.nanoTime() - deadline < 0, () -> "No line begins with " + beginning + ": " + lines);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
+        waitAtMost(Duration.ofMinutes(1))
+                .timeoutMessage(() -> "No line begins with " + beginning + ": " + lines)
+                .until(() -> lines.stream().anyMatch(line -> line.matches(beginning + ".*")));
     }
 
     @Override

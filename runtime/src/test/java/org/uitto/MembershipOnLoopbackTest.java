@@ -2,6 +2,7 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -56,9 +57,8 @@ class MembershipOnLoopbackTest {
         List.of("a", "b", "c").forEach(this::startNode);
         client = cluster.startClient("client");
         assertEquals(1, increment(client));
-        TestProbe.create(client).awaitAssert(TIMEOUT, () -> {
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             assertEquals(2, votingPeerCount(leader().value())); // One peer was enough for the increment.
-            return null;
         });
     }
 
@@ -275,12 +275,11 @@ class MembershipOnLoopbackTest {
         assertEquals(Result.DONE, moved.result(), moved.reason());
         assertEquals(Set.of(A, B, C), moved.configuration().orElseThrow().voters());
         assertEquals(atD().contact(), moved.configuration().orElseThrow().contactOf(A));
-        TestProbe.create(client).awaitAssert(TIMEOUT, () -> {
-            assertEquals(
-                    Optional.of(cluster.contact("a")),
-                    status(leader().value()).group().configuration().contactOf(A));
-            return null;
-        });
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertEquals(
+                        Optional.of(cluster.contact("a")),
+                        status(leader().value()).group().configuration().contactOf(A)));
         assertEquals(2, increment(client));
     }
 
@@ -296,13 +295,12 @@ class MembershipOnLoopbackTest {
             cluster.stop(node);
             cluster.move(node);
             startNode(node);
-            TestProbe.create(client).awaitAssert(TIMEOUT, () -> {
+            waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                 String leader = leader().value();
                 assertEquals(
                         Optional.of(cluster.contact(node)),
                         status(leader).group().configuration().contactOf(new NodeId(node)));
                 assertEquals(2, votingPeerCount(leader));
-                return null;
             });
         }
         cluster.stop(third.value());

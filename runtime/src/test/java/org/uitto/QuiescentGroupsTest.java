@@ -2,13 +2,14 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.role.GroupStatus.Role;
@@ -37,21 +38,17 @@ class QuiescentGroupsTest extends LoopbackGroups {
         }
     }
 
-    private void awaitThat(Runnable assertion) {
-        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, () -> {
-            assertion.run();
-            return null;
-        });
-    }
-
     private void awaitQuiescence(List<String> nodes) {
-        awaitThat(() -> {
-            for (String node : nodes) {
-                for (String name : NAMES) {
-                    assertTrue(statusOf(node, name).group().quiescent(), node + " is not quiescent in " + name);
-                }
-            }
-        });
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(100))
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    for (String node : nodes) {
+                        for (String name : NAMES) {
+                            assertTrue(statusOf(node, name).group().quiescent(), node + " is not quiescent in " + name);
+                        }
+                    }
+                });
     }
 
     @Tag("thorough")
@@ -95,14 +92,18 @@ class QuiescentGroupsTest extends LoopbackGroups {
 
         cluster.stop("c");
 
-        awaitThat(() -> {
-            for (String name : led) {
-                assertTrue(
-                        List.of("a", "b").stream()
-                                .anyMatch(node -> statusOf(node, name).group().role() == Role.LEADER),
-                        name + " has no leader");
-            }
-        });
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(100))
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    for (String name : led) {
+                        assertTrue(
+                                List.of("a", "b").stream()
+                                        .anyMatch(node ->
+                                                statusOf(node, name).group().role() == Role.LEADER),
+                                name + " has no leader");
+                    }
+                });
         for (String name : NAMES) {
             assertEquals(2, increment("a", name));
         }

@@ -2,13 +2,12 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,13 +27,7 @@ class ReadinessTest {
     }
 
     private static void awaitReady(ActorSystem<?> node) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        Readiness last = of(node);
-        while (!last.isReady()) {
-            assertTrue(System.nanoTime() - deadline < 0, last.toString());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-            last = of(node);
-        }
+        waitAtMost(Duration.ofMinutes(1)).until(() -> of(node), Readiness::isReady);
     }
 
     @Test
@@ -56,11 +49,9 @@ class ReadinessTest {
 
             cluster.stop("b");
             cluster.stop("c");
-            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-            while (of(a).isReady()) {
-                assertTrue(System.nanoTime() - deadline < 0, "ready without a majority");
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-            }
+            waitAtMost(Duration.ofMinutes(1))
+                    .alias("not ready without a majority")
+                    .until(() -> !of(a).isReady());
         }
     }
 }

@@ -1,14 +1,13 @@
 package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -139,11 +138,9 @@ class RemotelyStoppedActorsTest {
 
         sendPoisonPill("/system/uitto-group-counter~*" + part);
 
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        for (var present = first; present.isEmpty() || present.equals(first); present = replica()) {
-            assertFalse(System.nanoTime() - deadlineNanos > 0, "the first replica is still running");
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .alias("the first replica is replaced")
+                .until(this::replica, present -> !present.isEmpty() && !present.equals(first));
         assertEquals(0, value(node, counter));
     }
 
@@ -155,11 +152,9 @@ class RemotelyStoppedActorsTest {
 
         sendPoisonPill(client, "/system/uitto-proxy-counter~*");
 
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (first.equals(Raft.get(client).ref(Counter.Command.class, "counter"))) {
-            assertFalse(System.nanoTime() - deadlineNanos > 0, "the first proxy is still returned");
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .alias("another proxy is returned")
+                .until(() -> !first.equals(Raft.get(client).ref(Counter.Command.class, "counter")));
         assertEquals(0, value(client, Raft.get(client).ref(Counter.Command.class, "counter")));
     }
 

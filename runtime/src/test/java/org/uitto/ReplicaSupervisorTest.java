@@ -2,10 +2,10 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,23 +35,20 @@ class ReplicaSupervisorTest extends LoopbackGroups {
         assertEquals(1, increment("a", "writing"));
         assertEquals(1, increment("a", "other"));
         long otherTerm = statusOf("a", "other").group().term();
-        TestProbe<Object> waiter = TestProbe.create(cluster.system("a"));
 
         FailAfterWriteJournal.FAILING_GROUPS.add("writing");
         CompletionStage<Long> inFlight = asked("a", "writing", replyTo -> new Counter.Increment(1, replyTo));
-        waiter.awaitAssert(TIMEOUT, () -> {
-            assertTrue(NODES.stream().anyMatch(node -> hasHalted(node, "writing")));
-            return null;
-        });
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertTrue(NODES.stream().anyMatch(node -> hasHalted(node, "writing"))));
         assertEquals(2, increment("b", "other"));
         FailAfterWriteJournal.FAILING_GROUPS.clear();
 
         assertEquals(2, joined(inFlight));
         assertEquals(3, increment("c", "writing"));
-        waiter.awaitAssert(TIMEOUT, () -> {
-            assertTrue(NODES.stream().noneMatch(node -> hasHalted(node, "writing")));
-            return null;
-        });
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertTrue(NODES.stream().noneMatch(node -> hasHalted(node, "writing"))));
         assertEquals(otherTerm, statusOf("a", "other").group().term());
     }
 }

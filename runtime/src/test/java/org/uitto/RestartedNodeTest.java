@@ -2,6 +2,7 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.actor.AllDeadLetters;
@@ -55,10 +56,9 @@ class RestartedNodeTest extends LoopbackGroups {
         for (int count = 2; count < MESSAGES; count++) {
             assertEquals(count, increment(other, "one"));
             long index = statusOf(other, "one").appliedIndex();
-            lost.awaitAssert(TIMEOUT, () -> {
-                assertTrue(statusOf(follower, "one").appliedIndex() >= index);
-                return null;
-            });
+            waitAtMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertTrue(statusOf(follower, "one").appliedIndex() >= index));
         }
     }
 }

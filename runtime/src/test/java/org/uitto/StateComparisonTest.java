@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -16,10 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -143,19 +144,11 @@ class StateComparisonTest {
         return leaders.get(0);
     }
 
-    private interface Check {
-        void run() throws Exception;
-    }
-
-    private void eventually(Check check) {
-        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, Duration.ofMillis(200), () -> {
-            try {
-                check.run();
-            } catch (Exception e) {
-                throw new AssertionError(e);
-            }
-            return null;
-        });
+    private static void eventually(ThrowingRunnable check) {
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(200))
+                .ignoreExceptions()
+                .untilAsserted(check);
     }
 
     private void allHaveTheSameState() throws Exception {
@@ -228,7 +221,7 @@ class StateComparisonTest {
         NODES.forEach(node -> assertRejected(() -> readAt(node)));
     }
 
-    private static void assertRejected(Check request) {
+    private static void assertRejected(ThrowingRunnable request) {
         assertInstanceOf(
                 ReplicationException.Rejected.class,
                 assertThrows(ExecutionException.class, request::run).getCause());

@@ -3,6 +3,7 @@ package org.uitto;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -79,14 +79,6 @@ class StatusTest {
                 .get(90, TimeUnit.SECONDS);
     }
 
-    private static <T> T awaited(TestProbe<?> waiter, Supplier<T> value, Predicate<T> condition) {
-        return waiter.awaitAssert(TIMEOUT, () -> {
-            T seen = value.get();
-            assertTrue(condition.test(seen), () -> String.valueOf(seen));
-            return seen;
-        });
-    }
-
     @Test
     void reportsAllGroupsOfANodeSortedByName() throws Exception {
         Raft client = Raft.get(cluster.startClient("client"));
@@ -112,9 +104,9 @@ class StatusTest {
 
     @Test
     void theLeaderReportsTheProgressOfItsPeers() {
-        TestProbe<Object> waiter = TestProbe.create(a);
 
-        ReplicaStatus leading = awaited(waiter, StatusTest::leaderOfOne, StatusTest::hasAllCaughtUp);
+        ReplicaStatus leading =
+                waitAtMost(TIMEOUT).ignoreExceptions().until(StatusTest::leaderOfOne, StatusTest::hasAllCaughtUp);
 
         assertEquals(Set.of(A, B, C), leading.group().configuration().voters());
         assertEquals(leading.group().node(), leading.group().leader().orElseThrow());
@@ -203,35 +195,24 @@ class StatusTest {
 
     @Test
     void aTapReportsRolesIndexesAndMessages() throws Exception {
-        TestProbe<Object> waiter = TestProbe.create(a);
         increment();
 
-        assertTapped(
-                waiter,
-                event ->
-                        event instanceof RoleChanged changed && changed.leader().isPresent());
-        assertTapped(waiter, event -> event instanceof LogMoved moved && moved.commitIndex() > 1);
-        assertTapped(
-                waiter,
-                event -> event instanceof Message message
-                        && message.type().equals("AppendEntries")
-                        && message.entryCount() > 0
-                        && message.index() > 1);
-        assertTapped(
-                waiter,
-                event -> event instanceof Message message
-                        && message.type().equals("AppendEntriesReply")
-                        && !message.refused());
+        assertTapped(event ->
+                event instanceof RoleChanged changed && changed.leader().isPresent());
+        assertTapped(event -> event instanceof LogMoved moved && moved.commitIndex() > 1);
+        assertTapped(event -> event instanceof Message message
+                && message.type().equals("AppendEntries")
+                && message.entryCount() > 0
+                && message.index() > 1);
+        assertTapped(event ->
+                event instanceof Message message && message.type().equals("AppendEntriesReply") && !message.refused());
         assertEquals(
                 Set.of("one", "two"),
                 EVENTS_OF_A.stream().map(event -> event.group().value()).collect(Collectors.toSet()));
         removeTap.run();
     }
 
-    private static void assertTapped(TestProbe<Object> waiter, Predicate<ProtocolEvent> expected) {
-        waiter.awaitAssert(TIMEOUT, () -> {
-            assertTrue(EVENTS_OF_A.stream().anyMatch(expected));
-            return null;
-        });
+    private static void assertTapped(Predicate<ProtocolEvent> expected) {
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertTrue(EVENTS_OF_A.stream().anyMatch(expected)));
     }
 }

@@ -3,6 +3,7 @@ package org.uitto;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.charset.StandardCharsets;
@@ -222,10 +223,7 @@ class StoredValuesTest {
         assertTrue(trouble.startsWith("No snapshot can be taken") && trouble.contains("attachment of"), trouble);
 
         assertEquals("ok", ask("unchecked", "text"));
-        probe.awaitAssert(TIMEOUT, () -> {
-            assertEquals(Optional.empty(), trouble());
-            return true;
-        });
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEquals(Optional.empty(), trouble()));
     }
 
     private static Optional<String> trouble() {

@@ -2,6 +2,7 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
@@ -97,10 +97,7 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
         assertEquals(1, increment("b", "group-" + (COUNT - 1)));
         int ledAtAnswer = elections.won.size();
         long answeredMillis = millisSince(beganAtNanos);
-        TestProbe.create(cluster.system("a")).awaitAssert(ALL_LED_WITHIN, () -> {
-            assertEquals(COUNT, elections.won.size());
-            return null;
-        });
+        waitAtMost(ALL_LED_WITHIN).untilAsserted(() -> assertEquals(COUNT, elections.won.size()));
         long allLedMillis = millisSince(beganAtNanos);
         for (int i = 0; i < COUNT; i += 100) {
             assertEquals(1, increment("c", "group-" + i));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -162,16 +163,15 @@ class BackupTest {
     }
 
     private static void awaitVoters(ActorSystem<?> client, LoopbackCluster cluster, int count) throws Exception {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         for (String name : List.of("one", "two")) {
-            while (joined(Raft.get(client).operations().status(name, cluster.contact("y"), TIMEOUT))
-                            .group()
-                            .configuration()
-                            .voters()
-                            .size()
-                    != count) {
-                assertTrue(System.nanoTime() < untilNanos, "all nodes become voters");
-            }
+            waitAtMost(TIMEOUT)
+                    .alias("all nodes become voters")
+                    .until(() -> joined(Raft.get(client).operations().status(name, cluster.contact("y"), TIMEOUT))
+                                    .group()
+                                    .configuration()
+                                    .voters()
+                                    .size()
+                            == count);
         }
     }
 }

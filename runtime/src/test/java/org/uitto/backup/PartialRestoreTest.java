@@ -3,6 +3,7 @@ package org.uitto.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,14 +57,6 @@ class PartialRestoreTest {
                 .join();
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, what);
-            LockSupport.parkNanos(50_000_000);
-        }
-    }
-
     @Test
     void theRestoredNodeReportsTheConflictAndTheMajorityStaysReady() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.empty(), "a", "b", "c")) {
@@ -88,18 +79,20 @@ class PartialRestoreTest {
             MeterRegistry meters = new SimpleMeterRegistry();
             UittoMetrics.bind(restored, meters);
 
-            await(
-                    "the metric",
-                    () -> meters.find("uitto.node.conflicts").gauges().stream().anyMatch(gauge -> gauge.value() == 1));
-            await(
-                    "the restored group has one voter of three",
-                    () -> meters.get("uitto.node.missing.voters").gauge().value() == 1);
+            waitAtMost(TIMEOUT)
+                    .alias("the metric")
+                    .until(() -> meters.find("uitto.node.conflicts").gauges().stream()
+                            .anyMatch(gauge -> gauge.value() == 1));
+            waitAtMost(TIMEOUT)
+                    .alias("the restored group has one voter of three")
+                    .until(() -> meters.get("uitto.node.missing.voters").gauge().value() == 1);
             Readiness ofRestored = readiness(restored);
             assertFalse(ofRestored.isReady());
             assertTrue(ofRestored.toString().contains("another group of this name is running"), ofRestored::toString);
-            await(
-                    "b and c are ready",
-                    () -> majority.stream().allMatch(node -> readiness(node).isReady()));
+            waitAtMost(TIMEOUT)
+                    .alias("b and c are ready")
+                    .until(() ->
+                            majority.stream().allMatch(node -> readiness(node).isReady()));
             cluster.stop("a");
             assertEquals(16, LoopbackCluster.increment(b, "one", 1));
         }

@@ -4,18 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -23,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,16 +84,14 @@ class ShardedDaemonProcessTest {
         return running.values().stream().filter(one -> one.node().equals(node)).count();
     }
 
-    private void awaitShares(List<Long> sorted, String... nodes) {
-        await(() -> Stream.of(nodes).map(this::countOn).sorted().toList().equals(sorted));
+    private ConditionFactory awaitDaemons() {
+        return waitAtMost(Duration.ofMinutes(1)).timeoutMessage(running::toString);
     }
 
-    private void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, running::toString);
-            LockSupport.parkNanos(10_000_000);
-        }
+    private void awaitShares(List<Long> sorted, String... nodes) {
+        awaitDaemons()
+                .until(() ->
+                        Stream.of(nodes).map(this::countOn).sorted().toList().equals(sorted));
     }
 
     private void crash(String node) {
@@ -128,10 +126,10 @@ class ShardedDaemonProcessTest {
         });
 
         for (String message : List.of("stop", "fail")) {
-            await(() -> running.containsKey(0));
+            awaitDaemons().until(() -> running.containsKey(0));
             Running before = Objects.requireNonNull(running.get(0));
             before.actor().tell(message);
-            await(() -> !running.getOrDefault(0, before).equals(before));
+            awaitDaemons().until(() -> !running.getOrDefault(0, before).equals(before));
         }
     }
 
@@ -187,7 +185,7 @@ class ShardedDaemonProcessTest {
 
         stopRequests.clear();
         crash("b");
-        await(running::isEmpty);
+        awaitDaemons().until(running::isEmpty);
         assertFalse(stopRequests.isEmpty());
     }
 }

@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -16,8 +17,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -75,12 +74,6 @@ class BalancedEntitiesTest {
 
     private static <T> T joined(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) { // Bounded by the test timeout.
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
     }
 
     private void start(String node) {
@@ -180,14 +173,14 @@ class BalancedEntitiesTest {
         List.of("a", "b", "c").forEach(this::start);
         cluster.startClient("client");
         IntStream.range(0, OWNERS).forEach(this::put);
-        await(() -> IntStream.range(0, OWNERS).allMatch(owner -> puts.get(owner) > 0));
+        await().until(() -> IntStream.range(0, OWNERS).allMatch(owner -> puts.get(owner) > 0));
 
         List.of("d", "e").forEach(this::start);
-        List.of("d", "e").forEach(node -> await(() -> hostedBy(node) == GROUPS));
+        List.of("d", "e").forEach(node -> await().until(() -> hostedBy(node) == GROUPS));
         NodeId d = new NodeId("d");
         NodeId e = new NodeId("e");
         balance(BalanceGoal.ALL_GROUPS.with(d, cluster.contact("d")).with(e, cluster.contact("e")));
-        List.of("a", "b", "c", "d", "e").forEach(node -> await(() -> isReady(node)));
+        List.of("a", "b", "c", "d", "e").forEach(node -> await().until(() -> isReady(node)));
         balance(BalanceGoal.ALL_GROUPS.without(new NodeId("a")));
         assertStalePlansAreRefused();
         cluster.stop("a");
@@ -197,9 +190,9 @@ class BalancedEntitiesTest {
                 .orElseThrow();
         cluster.stop(outsider);
         start(outsider);
-        await(() -> hostedBy(outsider) == GROUPS && isReady(outsider));
+        await().until(() -> hostedBy(outsider) == GROUPS && isReady(outsider));
         isOver = true;
-        await(() -> inFlight.get() == 0);
+        await().until(() -> inFlight.get() == 0);
 
         assertEquals(List.of(), List.copyOf(failures));
         for (String node : List.of("b", "c", "d", "e")) {

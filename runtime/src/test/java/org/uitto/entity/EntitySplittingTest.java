@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -132,13 +133,15 @@ class EntitySplittingTest {
     }
 
     private static void upgrade(ActorSystem<?> system) throws Exception {
-        MembershipOutcome outcome;
-        do { // The leader refuses until every member has reported its version.
-            outcome = joined(Raft.get(system)
-                    .operations()
-                    .changeMembers(
-                            Purse.KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD), TIMEOUT));
-        } while (outcome.result() != MembershipOutcome.Result.DONE);
+        // The leader refuses until every member has reported its version.
+        await().until(
+                        () -> joined(Raft.get(system)
+                                .operations()
+                                .changeMembers(
+                                        Purse.KEY.group(),
+                                        MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD),
+                                        TIMEOUT)),
+                        outcome -> outcome.result() == MembershipOutcome.Result.DONE);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -316,10 +317,9 @@ class ErasureTest {
         cluster.stop("c");
 
         joined(erasure().erase(Notebook.KEY, "ann", PATIENCE));
-        ErasureStatus status;
-        do {
-            status = joined(erasure().status(Notebook.KEY, PATIENCE));
-        } while (status.outstanding().size() > 1);
+        ErasureStatus status = await().until(
+                        () -> joined(erasure().status(Notebook.KEY, PATIENCE)),
+                        seen -> seen.outstanding().size() <= 1);
         assertEquals(
                 List.of(new ErasureStatus.Outstanding(GROUP, "c", "no reply from " + cluster.contact("c"))),
                 status.outstanding());

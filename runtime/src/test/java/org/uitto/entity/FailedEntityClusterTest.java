@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.Notebook.POISON;
 import static org.uitto.entity.Notebook.VICTIM;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -17,7 +18,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -93,13 +93,6 @@ class FailedEntityClusterTest {
         return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) { // Until the timeout of the test.
-            assertTrue(!Thread.interrupted(), "timed out");
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
-    }
-
     private EntityRef<Notebook.Command> entity(String node, String id) {
         return ClusterSharding.get(cluster.system(node)).entityRefFor(Notebook.KEY, id);
     }
@@ -132,7 +125,7 @@ class FailedEntityClusterTest {
     }
 
     private void upgrade() throws Exception {
-        await(() -> {
+        await().until(() -> {
             joined(operations().changeMembers(GROUP, MembershipChange.NONE.agreeingOn(3), PATIENCE));
             return status("a").group().configuration().version() == 3;
         });
@@ -163,7 +156,7 @@ class FailedEntityClusterTest {
         assertEquals(SnapshotOutcome.Result.FAILED, snapshot("a"));
         assertEquals(Optional.empty(), status("a").group().log().snapshot());
         assertEquals(List.of(), joined(operations().readiness(PATIENCE)).obstacles());
-        await(() -> meters.find("uitto.entity.failed")
+        await().until(() -> meters.find("uitto.entity.failed")
                         .tags("group", GROUP, "entity", VICTIM, "event", Notebook.Written.class.getName())
                         .gauge()
                 != null);
@@ -228,7 +221,7 @@ class FailedEntityClusterTest {
         upgrade();
         restart("b", Fault.EVENT_HANDLER, disk("b") + noSpareLog);
         Optional<NodeId> a = Optional.of(new NodeId("a"));
-        await(() -> {
+        await().until(() -> {
             write("other", "waiting for a leader");
             joined(operations().transferLeadership(GROUP, a, PATIENCE));
             return status("a").group().leader().equals(a);
@@ -248,7 +241,7 @@ class FailedEntityClusterTest {
         restart("c", Fault.NONE);
         caller = "b";
         assertRejectedByName(() -> show(VICTIM));
-        await(() -> status("c").appliedIndex() >= faulty.appliedIndex());
+        await().until(() -> status("c").appliedIndex() >= faulty.appliedIndex());
         assertTrue(status("c").group().log().snapshot().isPresent(), "c has received the snapshot of b");
         assertEquals(FailedEntities.NONE, status("c").failedEntities());
 
@@ -256,7 +249,7 @@ class FailedEntityClusterTest {
         restart("b", Fault.NONE);
         write(VICTIM, "three");
         assertEquals("one poison two three", show(VICTIM));
-        await(() -> {
+        await().until(() -> {
             String digest = status("a").stateDigest();
             return !digest.isEmpty()
                     && digest.equals(status("b").stateDigest())

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,12 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.junit.jupiter.api.AfterEach;
@@ -85,13 +84,6 @@ class JacksonEntityClusterTest {
         return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) { // Until the timeout of the test.
-            assertFalse(Thread.interrupted(), "timed out");
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
-    }
-
     private EntityRef<Playlist.Command> playlist(String node, String id) {
         return ClusterSharding.get(cluster.system(node)).entityRefFor(Playlist.KEY, id);
     }
@@ -148,13 +140,13 @@ class JacksonEntityClusterTest {
 
         hasBug.set(true);
         play("a", "list0", "right");
-        await(() -> !hasBug.get());
+        await().until(() -> !hasBug.get());
         awaitEqualStates();
         assertFalse(play("b", "list0", "after the repair").history().contains("wrong"));
     }
 
     private void awaitEqualStates() throws Exception {
-        await(() -> {
+        await().until(() -> {
             String digest = status("a").stateDigest();
             return !digest.isEmpty()
                     && digest.equals(status("b").stateDigest())

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
@@ -166,7 +166,7 @@ class MemoryLimitTest {
         }
         entity(LISTS, "2").resize(1);
         for (String group : GROUPS) {
-            await(() -> {
+            await().until(() -> {
                 joined(operations().transferLeadership(group, Optional.of(new NodeId("a")), TIMEOUT));
                 return status(group).group().leader().equals(Optional.of(new NodeId("a")));
             });
@@ -174,7 +174,7 @@ class MemoryLimitTest {
 
         fillHeapUntil(() -> meters.get("uitto.node.memory.full").gauge().value() == 1);
         for (String group : GROUPS) {
-            await(() -> status(group).memoryLimit().isPresent());
+            await().until(() -> status(group).memoryLimit().isPresent());
         }
 
         assertEquals(1, meters.get("uitto.node.memory.full").gauge().value());
@@ -197,7 +197,7 @@ class MemoryLimitTest {
         ballast.clear();
         System.gc();
         for (String group : GROUPS) {
-            await(() -> status(group).memoryLimit().isEmpty());
+            await().until(() -> status(group).memoryLimit().isEmpty());
         }
 
         for (Target target : targets) {
@@ -260,11 +260,5 @@ class MemoryLimitTest {
 
     private static <T> T joined(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get();
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) { // Until the timeout of the test.
-            Thread.sleep(20);
-        }
     }
 }

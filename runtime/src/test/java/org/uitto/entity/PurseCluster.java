@@ -1,7 +1,7 @@
 package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -44,14 +42,6 @@ final class PurseCluster implements AutoCloseable {
 
     static <T> T joined(CompletionStage<T> stage) {
         return stage.toCompletableFuture().orTimeout(90, TimeUnit.SECONDS).join();
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long startNanos = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - startNanos < TIMEOUT.toNanos(), what);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
     }
 
     /** Gives the nodes other disks from their next start on. */
@@ -91,9 +81,10 @@ final class PurseCluster implements AutoCloseable {
     }
 
     void change(String group, MembershipChange change) {
-        await(
-                change + " of " + group,
-                () -> joined(operations().changeMembers(group, change, TIMEOUT)).result()
+        waitAtMost(TIMEOUT)
+                .alias(change + " of " + group)
+                .until(() -> joined(operations().changeMembers(group, change, TIMEOUT))
+                                .result()
                         == MembershipOutcome.Result.DONE);
     }
 

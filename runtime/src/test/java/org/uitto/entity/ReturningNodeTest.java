@@ -1,13 +1,13 @@
 package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -59,9 +59,7 @@ class ReturningNodeTest {
     }
 
     private void awaitAllGroupsOn(String node) {
-        while (Raft.get(cluster.system(node)).groups().size() < GROUPS) { // Bounded by the test timeout.
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
+        await().until(() -> Raft.get(cluster.system(node)).groups().size() >= GROUPS);
     }
 
     @Test

@@ -3,8 +3,8 @@ package org.uitto.entity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.PurseCluster.TIMEOUT;
-import static org.uitto.entity.PurseCluster.await;
 import static org.uitto.entity.PurseCluster.joined;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,9 +73,9 @@ class SplitBackupTest {
 
             cluster.nodes.stop("a");
             restore(cluster, "a", "before");
-            await(
-                    "the client has the earlier layout",
-                    () -> cluster.layout().splits().isEmpty());
+            waitAtMost(TIMEOUT)
+                    .alias("the client has the earlier layout")
+                    .until(() -> cluster.layout().splits().isEmpty());
             cluster.putAll(2);
             joined(cluster.split(256)); // Uses the name of a group that the client knows with other slices.
             cluster.putAll(3);
@@ -96,7 +96,7 @@ class SplitBackupTest {
             cluster.upgrade();
             Files.move(cluster.snapshotsOf("c"), folder.resolve("unmounted")); // Keeps c from taking its snapshot.
             cluster.split(512);
-            await("the cut", () -> isCut(cluster));
+            waitAtMost(TIMEOUT).alias("the cut").until(() -> isCut(cluster));
             cluster.nodes.stop("c");
             cluster.putAll(2);
             assertEquals(List.of(FIRST, SECOND), groupsIn(backup(cluster, "during", Optional.empty())));
@@ -110,14 +110,18 @@ class SplitBackupTest {
                 RecoveryOutcome outcome = joined(recovery.carryOut(plan, TIMEOUT));
                 assertEquals(RecoveryOutcome.Result.DONE, outcome.result(), outcome::toString);
             }
-            await("the end of the split", () -> cluster.layout().pending().isEmpty());
+            waitAtMost(TIMEOUT)
+                    .alias("the end of the split")
+                    .until(() -> cluster.layout().pending().isEmpty());
             cluster.putAll(4);
             cluster.assertAll(4, "client");
         }
         try (PurseCluster elsewhere = new PurseCluster(folder, SETTINGS, List.of("a", "y"))) {
             restore(elsewhere, "a", "during");
             elsewhere.start("y");
-            await("the end of the split", () -> elsewhere.layout().pending().isEmpty());
+            waitAtMost(TIMEOUT)
+                    .alias("the end of the split")
+                    .until(() -> elsewhere.layout().pending().isEmpty());
             elsewhere.putAll(3);
             elsewhere.assertAll(3, "y");
             assertEquals(2, elsewhere.layout().groups(Purse.KEY).size());

@@ -3,8 +3,8 @@ package org.uitto.entity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.PurseCluster.TIMEOUT;
-import static org.uitto.entity.PurseCluster.await;
 import static org.uitto.entity.PurseCluster.joined;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +42,9 @@ class SplitOperationTest {
             cluster.upgrade();
             cluster.putAll(1);
 
-            await("two splits", () -> cluster.layout().ranges().size() == 3);
+            waitAtMost(TIMEOUT)
+                    .alias("two splits")
+                    .until(() -> cluster.layout().ranges().size() == 3);
             LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
 
             assertEquals(2, cluster.layout().splits().size());
@@ -80,14 +82,18 @@ class SplitOperationTest {
             Raft node = Raft.get(cluster.nodes.system("a"));
 
             record(cluster, planned);
-            await("the new replica", () -> node.groups().size() == 2);
+            waitAtMost(TIMEOUT)
+                    .alias("the new replica")
+                    .until(() -> node.groups().size() == 2);
 
             assertEquals(List.of(), joined(node.operations().readiness(TIMEOUT)).obstacles());
             assertEquals(1, joined(node.operations().statuses(TIMEOUT)).groups().size());
             assertEquals(List.of(new GroupId(FIRST)), listedGroups(cluster));
 
             record(cluster, planned.in(Split.Phase.CANCELLED));
-            await("the end of the new replica", () -> node.groups().size() == 1);
+            waitAtMost(TIMEOUT)
+                    .alias("the end of the new replica")
+                    .until(() -> node.groups().size() == 1);
             joined(cluster.split(512));
 
             assertEquals(List.of(new GroupId(FIRST), new GroupId("entities3-Purse")), listedGroups(cluster));
@@ -115,17 +121,17 @@ class SplitOperationTest {
             cluster.putAll(2);
 
             cluster.change(FIRST, MembershipChange.NONE.removing(b));
-            await("b frees its state", () -> isStateless(cluster));
+            waitAtMost(TIMEOUT).alias("b frees its state").until(() -> isStateless(cluster));
             cluster.putAll(3);
             cluster.nodes.stop("b");
             cluster.start("b");
-            await("b starts without its state", () -> isStateless(cluster));
+            waitAtMost(TIMEOUT).alias("b starts without its state").until(() -> isStateless(cluster));
             cluster.assertAll(3, "b");
 
             cluster.change(FIRST, MembershipChange.NONE.adding(b, Member.at(cluster.nodes.contact("b"))));
-            await(
-                    "b leads",
-                    () -> joined(cluster.operations().transferLeadership(FIRST, Optional.of(b), TIMEOUT))
+            waitAtMost(TIMEOUT)
+                    .alias("b leads")
+                    .until(() -> joined(cluster.operations().transferLeadership(FIRST, Optional.of(b), TIMEOUT))
                             .leader()
                             .equals(Optional.of(b)));
             cluster.putAll(4);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -22,8 +23,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -94,12 +93,6 @@ class SpreadEntitiesTest {
         return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) { // Bounded by the test timeout.
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
-    }
-
     private void start(String node, int groups) {
         ActorSystem<Void> system = cluster.startNode(
                 node, """
@@ -155,9 +148,8 @@ class SpreadEntitiesTest {
         NODES.forEach(node -> assertEquals(GROUPS, hostedBy(node)));
         assertAllReadable(client);
         assertAllStreamed(client);
-        while (Set.copyOf(leaders().values()).size() < 3) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-        }
+        await().pollInterval(Duration.ofMillis(100))
+                .until(() -> Set.copyOf(leaders().values()).size() >= 3);
         for (String group : GROUPS) { // Some are read from snapshots, some from the log.
             SnapshotOutcome taken = joined(
                     Raft.get(cluster.system("a")).operations().takeSnapshot(group, cluster.contact("a"), TIMEOUT));
@@ -173,7 +165,7 @@ class SpreadEntitiesTest {
         for (int i = 0; i < OWNERS; i++) {
             assertEquals(3L, put(cluster.system(NODES.get(i % 3)), owner(i), 1));
         }
-        NODES.forEach(node -> await(() -> hostedBy(node).equals(GROUPS)));
+        NODES.forEach(node -> await().until(() -> hostedBy(node).equals(GROUPS)));
         assertEquals(OWNERS, joined(ClusterSharding.get(client).count(Purse.KEY, TIMEOUT)));
         assertEquals(1, refusalsOf("entity type Purse cannot be changed to 1 group. It has 3 groups"));
         assertEquals(1, refusalsOf("entity type Purse cannot be changed to 8 groups. It has 3 groups"));
@@ -277,8 +269,8 @@ class SpreadEntitiesTest {
 
         int groups = joined(ClusterSharding.get(cluster.system("a")).groups(Purse.KEY, TIMEOUT))
                 .size();
-        NODES.forEach(node -> await(() -> hostedBy(node).equals(GROUPS.subList(0, groups))));
-        await(() -> refusalsOf("It has " + groups + " group") == 2);
+        NODES.forEach(node -> await().until(() -> hostedBy(node).equals(GROUPS.subList(0, groups))));
+        await().until(() -> refusalsOf("It has " + groups + " group") == 2);
         assertEquals(OWNERS, joined(ClusterSharding.get(cluster.system("c")).count(Purse.KEY, TIMEOUT)));
     }
 }

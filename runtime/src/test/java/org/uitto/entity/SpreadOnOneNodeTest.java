@@ -2,11 +2,10 @@ package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,9 +45,7 @@ class SpreadOnOneNodeTest {
     void aRestartedNodeIsReadyOnlyWithAllGroups() {
         try (LoopbackCluster cluster = new LoopbackCluster(Purse.REGISTRATIONS, "a")) {
             ActorSystem<Void> first = start(cluster);
-            while (Raft.get(first).groups().size() < 3) { // Bounded by the test timeout.
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-            }
+            await().until(() -> Raft.get(first).groups().size() >= 3);
             cluster.stop("a");
 
             ActorSystem<Void> again = start(cluster);

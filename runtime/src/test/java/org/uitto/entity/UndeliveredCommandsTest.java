@@ -3,6 +3,7 @@ package org.uitto.entity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.entity.PurseCluster.TIMEOUT;
 import static org.uitto.entity.PurseCluster.joined;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -104,7 +105,7 @@ class UndeliveredCommandsTest {
                 Operations operations = cluster.operations(sender);
                 put(cluster.nodes.system(sender), 3_000);
                 cluster.nodes.stop(sender);
-                PurseCluster.await("all are reported", () -> operations.undeliveredCommands() == 3_000);
+                waitAtMost(TIMEOUT).alias("all are reported").until(() -> operations.undeliveredCommands() == 3_000);
             }
         }
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -102,9 +102,8 @@ class EventsTest {
         for (String each : NODES) {
             written = Math.max(written, appliedBy(each));
         }
-        while (appliedBy(node) < written) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
+        long highest = written;
+        await().until(() -> appliedBy(node) >= highest);
         SnapshotOutcome outcome =
                 joined(Raft.get(cluster.system(node)).operations().takeSnapshot(NAME, cluster.contact(node), TIMEOUT));
         assertEquals(SnapshotOutcome.Result.TAKEN, outcome.result(), outcome::toString);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -149,12 +150,11 @@ class LeaseHolderActorTest {
         advance(Duration.ofSeconds(1));
         renewal.replyTo().tell(new Held());
 
-        registry.awaitAssert(TEST_TIMEOUT, () -> {
-            assertEquals(
-                    sentNanos + VALIDITY.toNanos(),
-                    deadline.held().orElseThrow().untilNanos());
-            return 0;
-        });
+        waitAtMost(TEST_TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertEquals(
+                        sentNanos + VALIDITY.toNanos(),
+                        deadline.held().orElseThrow().untilNanos()));
         advance(VALIDITY.minusSeconds(1).minusMillis(1));
         assertTrue(isHeld());
         advance(Duration.ofMillis(1));
@@ -289,10 +289,7 @@ class LeaseHolderActorTest {
         outcome(outcome);
         advance(RENEW_EVERY);
         expectRequest(Renew.class).replyTo().tell(new NotHeld());
-        registry.awaitAssert(TEST_TIMEOUT, () -> {
-            assertFalse(isHeld());
-            return 0;
-        });
+        waitAtMost(TEST_TIMEOUT).untilAsserted(() -> assertFalse(isHeld()));
 
         acquired();
         assertTrue(isHeld());

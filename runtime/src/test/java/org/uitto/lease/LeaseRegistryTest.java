@@ -1,6 +1,8 @@
 package org.uitto.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.await;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -95,10 +97,9 @@ class LeaseRegistryTest {
     /** Waits until the replica has passed on the real lineage, which would otherwise replace that of the test. */
     private void awaitOwnLineage() throws Exception {
         ask(replyTo -> new Acquire("other", X, TIMEOUT, replyTo));
-        LeaseReply.Fenced fenced;
-        do {
-            fenced = (LeaseReply.Fenced) ask(replyTo -> new LeaseCommand.Fence("other", X, replyTo));
-        } while (fenced.token().history() == 0);
+        await().until(
+                        () -> (LeaseReply.Fenced) ask(replyTo -> new LeaseCommand.Fence("other", X, replyTo)),
+                        fenced -> fenced.token().history() != 0);
     }
 
     private void advance(Duration time) {
@@ -210,15 +211,14 @@ class LeaseRegistryTest {
 
     /** Retries, because on a busy machine the transfer may time out. */
     private void transferLeadership() throws Exception {
-        long deadlineNanos = System.nanoTime() + ASK_TIMEOUT.toNanos();
-        TransferOutcome outcome;
-        do {
-            outcome = Raft.get(system)
-                    .operations()
-                    .transferLeadership("leases", Optional.empty(), ASK_TIMEOUT)
-                    .toCompletableFuture()
-                    .get(90, TimeUnit.SECONDS);
-        } while (outcome.result() == TransferOutcome.Result.ABANDONED && System.nanoTime() - deadlineNanos < 0);
+        TransferOutcome outcome = waitAtMost(ASK_TIMEOUT)
+                .until(
+                        () -> Raft.get(system)
+                                .operations()
+                                .transferLeadership("leases", Optional.empty(), ASK_TIMEOUT)
+                                .toCompletableFuture()
+                                .get(90, TimeUnit.SECONDS),
+                        attempt -> attempt.result() != TransferOutcome.Result.ABANDONED);
         assertEquals(TransferOutcome.Result.TRANSFERRED, outcome.result());
     }
 }

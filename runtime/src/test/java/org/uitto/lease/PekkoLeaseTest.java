@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -136,16 +138,11 @@ class PekkoLeaseTest {
 
     /** Retries, because the group may have no leader yet, and a grant that arrives too late is discarded. */
     static void acquireEventually(Lease lease, Consumer<Optional<Throwable>> onLoss) throws Exception {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-        boolean isHeld = false;
-        while (!isHeld) {
-            assertTrue(System.nanoTime() - endNanos < 0, "the lease could not be acquired");
-            try {
-                isHeld = outcome(lease.acquire(onLoss));
-            } catch (ExecutionException e) {
-                assertInstanceOf(LeaseTimeoutException.class, e.getCause());
-            }
-        }
+        waitAtMost(Duration.ofSeconds(90))
+                .alias("the lease is acquired")
+                .ignoreExceptionsMatching(
+                        e -> e instanceof ExecutionException && e.getCause() instanceof LeaseTimeoutException)
+                .until(() -> outcome(lease.acquire(onLoss)));
     }
 
     @Test

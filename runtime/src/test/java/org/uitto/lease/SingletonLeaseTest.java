@@ -2,15 +2,16 @@ package org.uitto.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -75,14 +76,6 @@ class SingletonLeaseTest {
         return String.valueOf(events.poll(90, TimeUnit.SECONDS));
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - endNanos < 0, "Timed out waiting for " + what);
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
-    }
-
     private void formCluster(LoopbackMembers members) throws InterruptedException {
         Address first = Cluster.get(members.system("a")).selfMember().address();
         int up = 0;
@@ -91,9 +84,9 @@ class SingletonLeaseTest {
             cluster.manager().tell(Join.create(first));
             up++;
             int expected = up;
-            await(
-                    node + " is up",
-                    () -> cluster.selfMember().status() == MemberStatus.up()
+            waitAtMost(Duration.ofSeconds(90))
+                    .alias(node + " is up")
+                    .until(() -> cluster.selfMember().status() == MemberStatus.up()
                             && Cluster.get(members.system("a"))
                                             .state()
                                             .members()

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -272,9 +273,8 @@ class EventLoopTest {
         registration.enableInterest(SelectionKey.OP_READ);
         assertEquals("enable 1", indirect.poll(), "delegated when called from another thread");
         startPolling();
-        while (callOnLoop(loop::selectorIfOnLoop).isEmpty()) {
-            Thread.onSpinWait(); // Until the loop has polled on its own thread.
-        }
+        // Until the loop has polled on its own thread.
+        await().until(() -> !callOnLoop(loop::selectorIfOnLoop).isEmpty());
         runAndAwait(() -> register(pipe, 0, "the pipe"));
 
         runAndAwait(() -> registration.enableInterest(SelectionKey.OP_READ));

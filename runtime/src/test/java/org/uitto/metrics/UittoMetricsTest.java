@@ -2,6 +2,7 @@ package org.uitto.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.Meter;
@@ -10,9 +11,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -47,14 +45,6 @@ class UittoMetricsTest {
         CLUSTER.close();
     }
 
-    private static void await(BooleanSupplier condition, String what) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, what);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
-    }
-
     private RequiredSearch of(String name, String group) {
         return registry.get(name).tags("cluster", "uitto", "node", "a", "group", group);
     }
@@ -78,43 +68,55 @@ class UittoMetricsTest {
         ActorRef<Counter.Command> one = raft.start(ReplicatedActor.of("one", Counter::new));
         assertEquals(1, increment(one).toCompletableFuture().join());
         assertEquals(2, increment(one).toCompletableFuture().join());
-        await(
-                () -> groups().contains("one")
-                        && of("uitto.group.role", "one").gauge().value() == 6,
-                "it leads");
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("it leads")
+                .until(() -> groups().contains("one")
+                        && of("uitto.group.role", "one").gauge().value() == 6);
 
         assertTrue(of("uitto.group.term", "one").gauge().value() >= 1);
         assertTrue(of("uitto.group.elections", "one").functionCounter().count() >= 1);
         assertTrue(of("uitto.group.entries", "one").functionCounter().count() >= 2);
         assertTrue(of("uitto.group.commit", "one").timer().count() >= 1);
-        await(() -> of("uitto.group.log", "one").gauge().value() > 0, "the log grows");
-        await(() -> registry.get("uitto.node.ready").gauge().value() == 1, "it is ready");
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the log grows")
+                .until(() -> of("uitto.group.log", "one").gauge().value() > 0);
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("it is ready")
+                .until(() -> registry.get("uitto.node.ready").gauge().value() == 1);
         assertEquals(1, registry.get("uitto.node.live").gauge().value());
         assertEquals(
                 1,
                 registry.get("uitto.node.groups").tags("role", "leader").gauge().value());
 
         raft.stop("one").toCompletableFuture().join();
-        await(() -> groups().isEmpty(), "the meters of a stopped group are removed");
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the meters of a stopped group are removed")
+                .until(() -> groups().isEmpty());
 
         for (String name : new String[] {"two", "three", "four"}) {
             raft.start(ReplicatedActor.of(name, Counter::new));
         }
-        await(
-                () -> registry.get("uitto.node.groups")
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the node's gauge counts all groups")
+                .until(() -> registry.get("uitto.node.groups")
                                 .tags("role", "leader")
                                 .gauge()
                                 .value()
-                        == 3,
-                "the node's gauge counts all groups");
-        await(() -> groups().equals(Set.of("four", "three")), "the first by name: the same on all nodes");
+                        == 3);
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the first by name: the same on all nodes")
+                .until(() -> groups().equals(Set.of("four", "three")));
         raft.stop("four").toCompletableFuture().join();
-        await(() -> groups().equals(Set.of("three", "two")), "the next group replaces a stopped one");
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the next group replaces a stopped one")
+                .until(() -> groups().equals(Set.of("three", "two")));
 
         metrics.close();
         assertEquals("", registry.getMetersAsString());
         UittoMetrics again = UittoMetrics.bind(node, registry);
-        await(() -> groups().equals(Set.of("three", "two")), "the meters are registered again");
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the meters are registered again")
+                .until(() -> groups().equals(Set.of("three", "two")));
         assertEquals(1, registry.get("uitto.node.live").gauge().value());
         again.close();
         raft.stop("two").toCompletableFuture().join();
@@ -128,7 +130,9 @@ class UittoMetricsTest {
 
         UittoMetrics metrics = UittoMetrics.bind(client, registry);
 
-        await(() -> groups().equals(Set.of("elsewhere")), "the client has a proxy for the group");
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the client has a proxy for the group")
+                .until(() -> groups().equals(Set.of("elsewhere")));
         assertEquals(
                 Set.of("uitto.group.overloads", "uitto.node.undelivered.commands"),
                 registry.getMeters().stream()
@@ -144,13 +148,18 @@ class UittoMetricsTest {
         for (int i = 0; i < 100; i++) {
             increment(busy);
         }
-        await(() -> Raft.get(node).operations().overloads().getOrDefault("busy", 0L) > 0, "some are refused");
-        await(
-                () -> registry.find("uitto.group.overloads").meters().stream()
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("some are refused")
+                .until(() -> Raft.get(node).operations().overloads().getOrDefault("busy", 0L) > 0);
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("they are counted")
+                .until(() -> registry.find("uitto.group.overloads").meters().stream()
                         .map(Meter::getId)
-                        .anyMatch(id -> "busy".equals(id.getTag("group"))),
-                "they are counted");
-        await(() -> of("uitto.group.overloads", "busy").functionCounter().count() > 0, "they are counted");
+                        .anyMatch(id -> "busy".equals(id.getTag("group"))));
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("they are counted")
+                .until(() ->
+                        of("uitto.group.overloads", "busy").functionCounter().count() > 0);
         metrics.close();
         Raft.get(node).stop("busy").toCompletableFuture().join();
     }

@@ -1,10 +1,10 @@
 package org.uitto.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.Counter;
@@ -24,10 +24,9 @@ class ClusterClockTest {
 
             Raft.get(cluster.startNode("b")).start(ReplicatedActor.of("one", Counter::new));
 
-            TestProbe.create(cluster.system("a")).awaitAssert(Duration.ofSeconds(60), () -> {
+            waitAtMost(Duration.ofSeconds(60)).untilAsserted(() -> {
                 assertEquals(1, clock.measuredPeers());
                 assertEquals(0, clock.skewMillis() / 1_000);
-                return null;
             });
         }
     }

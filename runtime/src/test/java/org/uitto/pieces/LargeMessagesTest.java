@@ -3,6 +3,7 @@ package org.uitto.pieces;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -69,10 +70,7 @@ class LargeMessagesTest {
     }
 
     private void awaitIdle() {
-        here.createTestProbe().awaitAssert(TIMEOUT, () -> {
-            assertTrue(messages.isIdle());
-            return null;
-        });
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertTrue(messages.isIdle()));
     }
 
     private void send(int number, int lengthBytes) {
@@ -176,18 +174,11 @@ class LargeMessagesTest {
 
         messages.tell(remoteRef(asker), new Parcel(1, "x".repeat(LARGE)), LARGE);
 
-        TestProbe<Object> probe = there.createTestProbe();
-        probe.awaitAssert(TIMEOUT, () -> {
-            assertTrue(its.isComing(asker));
-            return null;
-        });
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertTrue(its.isComing(asker)));
         assertFalse(its.isComing(receiver.getRef()));
         upload(uploader, 2, 1);
         assertEquals(1, answer.toCompletableFuture().get(60, TimeUnit.SECONDS).number());
-        probe.awaitAssert(TIMEOUT, () -> {
-            assertFalse(its.isComing(asker));
-            return null;
-        });
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertFalse(its.isComing(asker)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.uitto.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -77,14 +78,7 @@ class RecoveryTest {
     }
 
     private void awaitStatus(ActorSystem<?> client, String node, Predicate<GroupStatus> wanted) throws Exception {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            GroupStatus status = status(client, node);
-            if (wanted.test(status)) {
-                return;
-            }
-            assertTrue(System.nanoTime() < untilNanos, () -> node + " stays " + status);
-        }
+        waitAtMost(TIMEOUT).alias("the status of " + node).until(() -> status(client, node), wanted);
     }
 
     /** Waits until every node has all entries and knows that they are committed, so that any of them can be lost. */
@@ -106,15 +100,10 @@ class RecoveryTest {
     private static RecoveryPlan plan(ActorSystem<?> system, Predicate<String> expected, String... lost)
             throws Exception {
         Collection<NodeId> nodes = Set.of(lost).stream().map(NodeId::new).toList();
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            RecoveryPlan plan =
-                    joined(Raft.get(system).operations().recovery().plan(NAME, nodes, Duration.ofSeconds(3)));
-            if (expected.test(plan.obstacle().orElse(""))) {
-                return plan;
-            }
-            assertTrue(System.nanoTime() < untilNanos, plan::toString);
-        }
+        return waitAtMost(TIMEOUT)
+                .until(
+                        () -> joined(Raft.get(system).operations().recovery().plan(NAME, nodes, Duration.ofSeconds(3))),
+                        plan -> expected.test(plan.obstacle().orElse("")));
     }
 
     private static void assertObstacle(String words, ActorSystem<?> system, String... lost) throws Exception {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import io.opentelemetry.api.OpenTelemetry;
@@ -26,9 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,14 +87,6 @@ class TracesTest {
 
     private CompletionStage<Long> increment() {
         return ask(replyTo -> new Counter.Increment(1, replyTo));
-    }
-
-    private static void await(BooleanSupplier condition, String what) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, what);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
     }
 
     private void traceAll() {
@@ -172,19 +162,19 @@ class TracesTest {
     @Test
     void eachNodeReportsAWriteSpanLinkedToItsBatch() {
         traceAll();
-        await(
-                () -> {
-                    Span caller = inSpan(() -> increment().toCompletableFuture().join());
-                    awaitWrite(caller);
-                    return writes(caller).size() == 3;
-                },
-                "the nodes know of each other");
+        waitAtMost(Duration.ofMinutes(1)).alias("the nodes know of each other").until(() -> {
+            Span caller = inSpan(() -> increment().toCompletableFuture().join());
+            awaitWrite(caller);
+            return writes(caller).size() == 3;
+        });
 
         Span caller = inSpan(() -> IntStream.range(0, 50)
                 .mapToObj(i -> increment().toCompletableFuture())
                 .toList()
                 .forEach(CompletableFuture::join));
-        await(() -> writes(caller).size() == 150, "each node has written each command: " + writes(caller));
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("each node has written each command: " + writes(caller))
+                .until(() -> writes(caller).size() == 150);
 
         Map<String, SpanData> handled = spans(caller).stream()
                 .filter(span -> span.getName().equals("uitto.handle"))
@@ -213,7 +203,9 @@ class TracesTest {
 
     /** Waits for at least the leader's write span. */
     private void awaitWrite(Span caller) {
-        await(() -> !writes(caller).isEmpty(), "the leader has written it");
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("the leader has written it")
+                .until(() -> !writes(caller).isEmpty());
     }
 
     @Test

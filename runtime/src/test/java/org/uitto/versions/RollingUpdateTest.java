@@ -1,6 +1,7 @@
 package org.uitto.versions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -112,14 +113,12 @@ class RollingUpdateTest {
 
     /** Waits until all {@code nodes} have the same applied index and state. */
     private void awaitAgreement(String... nodes) {
-        TestProbe<Object> waiter = TestProbe.create(cluster.system(nodes[0]));
-        waiter.awaitAssert(TIMEOUT, () -> {
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             ReplicaStatus first = status(nodes[0]);
             for (String node : nodes) {
                 assertEquals(first.appliedIndex(), status(node).appliedIndex());
                 assertEquals(first.stateDigest(), status(node).stateDigest());
             }
-            return null;
         });
     }
 
@@ -141,10 +140,9 @@ class RollingUpdateTest {
         assertEquals(List.of(lineAfter("tea", "green")), buyAfter("c", "tea", "green"));
         assertEquals(List.of(new ShopBefore.Line("tea", 1), new ShopBefore.Line("milk", 1)), buyBefore("a", "milk"));
         for (String node : List.of("a", "b")) {
-            TestProbe.create(cluster.system(node)).awaitAssert(TIMEOUT, () -> {
+            waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                 assertEquals(status("c").appliedIndex(), status(node).appliedIndex());
                 assertEquals(Role.FOLLOWER, status(node).group().role());
-                return null;
             });
             assertEquals(
                     SnapshotOutcome.Result.FAILED,
@@ -211,7 +209,7 @@ class RollingUpdateTest {
                 replyTo -> new ShopBefore.Buy("milk", 1, replyTo),
                 TIMEOUT,
                 system.scheduler());
-        TestProbe.create(system).awaitAssert(TIMEOUT, () -> {
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             ReplicaStatus leader = List.of(status("a"), status("b")).stream()
                     .filter(status -> status.group().role() == Role.LEADER)
                     .findFirst()
@@ -221,7 +219,6 @@ class RollingUpdateTest {
                     leader.group().trouble().stream()
                             .map(trouble -> trouble.contains("will not lead or serve requests"))
                             .toList());
-            return null;
         });
         startAfter("c");
 

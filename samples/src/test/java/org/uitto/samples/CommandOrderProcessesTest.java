@@ -3,6 +3,7 @@ package org.uitto.samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -112,10 +113,7 @@ class CommandOrderProcessesTest {
 
     private void awaitProgress() {
         long target = steps.get() + 4L * IN_FLIGHT;
-        probe.awaitAssert(TIMEOUT, () -> {
-            assertTrue(steps.get() >= target, "the client makes no progress");
-            return true;
-        });
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertTrue(steps.get() >= target, "the client makes no progress"));
     }
 
     private String awaitLeader() {

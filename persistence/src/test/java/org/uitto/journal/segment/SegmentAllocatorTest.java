@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,9 +102,7 @@ final class SegmentAllocatorTest {
         Thread writer = Thread.currentThread();
         CompletableFuture<Boolean> hurried = new CompletableFuture<>();
         disk.whileCreating(hurry -> {
-            while (writer.getState() != Thread.State.WAITING) {
-                Thread.onSpinWait();
-            }
+            await().until(() -> writer.getState() == Thread.State.WAITING);
             hurried.complete(hurry.getAsBoolean());
         });
         allocator.preallocate(2);

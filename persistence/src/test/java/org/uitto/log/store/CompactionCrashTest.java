@@ -3,6 +3,7 @@ package org.uitto.log.store;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.ActorRef;
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.uitto.internal.testing.ScriptedJournal;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
@@ -189,10 +190,9 @@ class CompactionCrashTest {
             write(new PrefixCompacted(saved, at(baseIndex)));
             snapshots.tell(new Use(saved), ActorRef.noSender());
             if (last == Boundary.EVENTS_DELETED) {
-                logOwner.awaitAssert(TIMEOUT, () -> {
-                    assertTrue(journal.events().size() < eventsBefore, "the journal has deleted some events");
-                    return Optional.empty();
-                });
+                waitAtMost(TIMEOUT)
+                        .untilAsserted(() -> assertTrue(
+                                journal.events().size() < eventsBefore, "the journal has deleted some events"));
             }
         }
 

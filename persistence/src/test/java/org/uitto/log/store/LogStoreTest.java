@@ -3,6 +3,7 @@ package org.uitto.log.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.damage.DamagedEvents;
+import org.uitto.internal.testing.ScriptedJournal;
+import org.uitto.internal.testing.ScriptedJournal.Script;
+import org.uitto.internal.testing.ScriptedJournal.Treatment;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
@@ -51,8 +55,6 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
-import org.uitto.log.store.ScriptedJournal.Script;
-import org.uitto.log.store.ScriptedJournal.Treatment;
 
 /** Tests the durable log on a scripted Pekko journal. */
 class LogStoreTest {
@@ -195,10 +197,7 @@ class LogStoreTest {
         owner.expectMessageClass(Recovered.class, TIMEOUT);
         script.treatWritesWith(Treatment.HOLD);
         write(store, 1, appended(LogPosition.ZERO, 1));
-        owner.awaitAssert(TIMEOUT, () -> {
-            assertEquals(1, script.heldCount());
-            return 0;
-        });
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertEquals(1, script.heldCount()));
 
         for (long i = 2; i <= 500; i++) {
             write(store, i, appended(new LogPosition(1, i - 1), 1));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -226,9 +227,7 @@ class EntityImportTest {
         assertEquals(complete(2, 1), joined(wallets().finish()));
 
         for (String id : List.of("anna", "bert")) {
-            while (!contentOf(id).isCounted()) { // Bounded by the test timeout.
-                Thread.onSpinWait();
-            }
+            await().until(() -> contentOf(id).isCounted());
         }
         assertEquals(complete(2, 0), joined(wallets().finish()));
     }

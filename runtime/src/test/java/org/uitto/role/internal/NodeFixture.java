@@ -1,6 +1,7 @@
 package org.uitto.role.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -22,6 +23,8 @@ import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.Hello;
 import org.uitto.core.PeerMessage.HelloReply;
 import org.uitto.core.Quiescent;
+import org.uitto.internal.testing.ScriptedJournal;
+import org.uitto.internal.testing.ScriptedJournal.Script;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
@@ -38,7 +41,6 @@ import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.role.internal.ScriptedJournal.Script;
 
 /** Runs node a of a group in virtual time on a scripted journal. The test acts as its peers. */
 final class NodeFixture implements AutoCloseable {
@@ -261,24 +263,17 @@ final class NodeFixture implements AutoCloseable {
     }
 
     void awaitCommitted(long index) {
-        peers.awaitAssert(TIMEOUT, () -> {
-            assertEquals(index, status().commitIndex());
-            return Optional.empty();
-        });
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEquals(index, status().commitIndex()));
     }
 
     /** Waits for the journal, which runs in real time: the peers may commit an entry before it is stored locally. */
     void awaitDurable(long index) {
-        peers.awaitAssert(TIMEOUT, () -> {
-            assertEquals(index, status().log().durableIndex());
-            return Optional.empty();
-        });
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertEquals(index, status().log().durableIndex()));
     }
 
     void awaitHeldWrites(int count) {
-        peers.awaitAssert(TIMEOUT, () -> {
-            assertEquals(count, journal.heldCount());
-            return Optional.empty();
-        });
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertEquals(count, journal.heldCount()));
     }
 }

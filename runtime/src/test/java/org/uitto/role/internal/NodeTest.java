@@ -3,6 +3,7 @@ package org.uitto.role.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 import static org.uitto.role.internal.NodeFixture.A;
 import static org.uitto.role.internal.NodeFixture.B;
 import static org.uitto.role.internal.NodeFixture.C;
@@ -27,6 +28,7 @@ import org.uitto.core.PeerMessage.RequestPreVote;
 import org.uitto.core.PeerMessage.RequestPreVoteReply;
 import org.uitto.core.PeerMessage.RequestVote;
 import org.uitto.core.PeerMessage.RequestVoteReply;
+import org.uitto.internal.testing.ScriptedJournal.Treatment;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
@@ -45,7 +47,6 @@ import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.Propose;
 import org.uitto.role.internal.RaftInput.StateMachineFailed;
-import org.uitto.role.internal.ScriptedJournal.Treatment;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
 import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
@@ -399,10 +400,9 @@ class NodeTest {
     @Test
     void reportsTheDurationOfAWriteInProgress() {
         try (NodeFixture fixture = leading()) {
-            fixture.peers.awaitAssert(TIMEOUT, () -> {
-                assertEquals(0, fixture.status().disk().writesUnderWay());
-                return Optional.empty();
-            });
+            waitAtMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertEquals(0, fixture.status().disk().writesUnderWay()));
             DiskStatus before = fixture.status().disk();
             assertEquals(0, before.underWayMillis());
             assertTrue(before.writeCount() > 0, () -> "The election was persisted: " + before);

@@ -1,4 +1,4 @@
-package org.uitto.log.store;
+package org.uitto.internal.testing;
 
 import com.typesafe.config.Config;
 import java.util.ArrayList;
@@ -28,12 +28,12 @@ public final class ScriptedJournal extends AsyncWriteJournal {
     }
 
     /** Returns the script with this name, creating it on the first call. */
-    static Script of(String name) {
+    public static Script of(String name) {
         return SCRIPTS.computeIfAbsent(name, added -> new Script());
     }
 
     /** What to do with a write. */
-    enum Treatment {
+    public enum Treatment {
         STORE,
         HOLD,
         FAIL,
@@ -41,7 +41,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
     }
 
     /** The journal's contents and its next behavior. Thread-safe. */
-    static final class Script {
+    public static final class Script {
         private final List<PersistentRepr> stored = new ArrayList<>();
         private final List<Runnable> held = new ArrayList<>();
         private Treatment treatment = Treatment.STORE;
@@ -51,25 +51,25 @@ public final class ScriptedJournal extends AsyncWriteJournal {
         private Optional<RuntimeException> highestNumberFailure = Optional.empty();
 
         /** What to do with each write from now on; those that are held stay so. */
-        synchronized void treatWritesWith(Treatment newTreatment) {
+        public synchronized void treatWritesWith(Treatment newTreatment) {
             treatment = newTreatment;
         }
 
         /** Makes deletions succeed from now on; by default they fail. */
-        synchronized void allowDeletes() {
+        public synchronized void allowDeletes() {
             deletes = true;
         }
 
-        synchronized void failReplays(RuntimeException failure) {
+        public synchronized void failReplays(RuntimeException failure) {
             replayFailure = Optional.of(failure);
         }
 
-        synchronized void failReadingTheHighestNumber(RuntimeException failure) {
+        public synchronized void failReadingTheHighestNumber(RuntimeException failure) {
             highestNumberFailure = Optional.of(failure);
         }
 
         /** Stores the writes that are held. */
-        void release() {
+        public void release() {
             List<Runnable> released;
             synchronized (this) {
                 treatment = Treatment.STORE;
@@ -79,17 +79,17 @@ public final class ScriptedJournal extends AsyncWriteJournal {
             released.forEach(Runnable::run);
         }
 
-        synchronized int heldCount() {
+        public synchronized int heldCount() {
             return held.size();
         }
 
         /** The events that are stored now. */
-        synchronized List<Object> events() {
+        public synchronized List<Object> events() {
             return stored.stream().map(PersistentRepr::payload).toList();
         }
 
         /** Holds these events and no others, as if they had been written. */
-        synchronized void stored(String persistenceId, List<?> events) {
+        public synchronized void stored(String persistenceId, List<?> events) {
             stored.clear();
             for (Object event : events) {
                 stored.add(PersistentRepr.apply(
@@ -105,7 +105,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
         }
 
         /** Drops this event but keeps the highest sequence number. */
-        synchronized void lose(long sequenceNr) {
+        public synchronized void lose(long sequenceNr) {
             stored.removeIf(event -> event.sequenceNr() == sequenceNr);
         }
 

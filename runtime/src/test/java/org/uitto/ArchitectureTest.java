@@ -30,9 +30,9 @@ import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
-import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.erasure.ErasingHost;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.CommandRouter;
@@ -79,10 +79,15 @@ class ArchitectureTest {
         }
     }
 
-    /** Each Java package counts separately, including the internal ones. */
+    /**
+     * Each Java package counts separately, including the internal ones. The released package of entities has both their entry
+     * points and their messages, so it may use its own internal packages, which have no cycles among themselves.
+     */
     @ArchTest
-    static final ArchRule PACKAGES_HAVE_NO_CYCLES =
-            slices().matching("org.(**)").should().beFreeOfCycles();
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().matching("org.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(resideInAPackage("org.uitto.entity"), resideInAPackage("org.uitto.entity.internal.."));
 
     @ArchTest
     static final ArchRule CORE_IS_PLAIN_JAVA = plainJava("org.uitto.core..", "org.uitto.log", "org.uitto.log.internal");
@@ -226,7 +231,7 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("org.uitto.replicated.internal..")
                     .and(not(belongToAnyOf(
                             NestedBehaviorAdapter.class,
-                            NestedBehaviorTimers.class,
+                            Timer.class,
                             NestedBehaviorHost.class,
                             BehaviorSerializabilityCheck.class,
                             ErasingHost.class,

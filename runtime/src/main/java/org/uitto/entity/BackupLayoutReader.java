@@ -12,6 +12,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.LayoutReader;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 

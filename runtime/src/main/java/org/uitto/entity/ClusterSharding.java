@@ -16,6 +16,9 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
+import org.uitto.entity.internal.routing.EntityIdPager;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 

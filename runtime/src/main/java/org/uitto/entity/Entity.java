@@ -13,6 +13,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.host.EntityHost;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -160,8 +163,11 @@ public final class Entity<Command, E> {
      * @throws IllegalArgumentException if the factory cannot create a behavior
      * @throws ConfigurationException if the declared event or state types cannot be serialized
      */
+    @SuppressWarnings("unchecked") // All Entities are an EntityTable.
     public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> hostBehavior(ActorSystem<?> system) {
-        return host(system, EntityHostParameters.singleGroup());
+        ReplicatedBehavior<EntityCommand<Command>, EntityEvent, ?> host =
+                host(system, EntityHostParameters.singleGroup());
+        return (ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities>) host;
     }
 
     /** The former name of {@link #hostBehavior}. */
@@ -170,7 +176,7 @@ public final class Entity<Command, E> {
     }
 
     /** Returns the behavior that hosts the entities of one group. Throws the same exceptions as {@link #hostBehavior}. */
-    ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> host(
+    ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable> host(
             ActorSystem<?> system, EntityHostParameters setup) {
         return new EntityHost<>(
                 system,

@@ -3,6 +3,7 @@ package org.uitto.entity;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.DoNotInherit;
 import org.uitto.kryo.KryoSerializable;
 
 /**
@@ -10,17 +11,8 @@ import org.uitto.kryo.KryoSerializable;
  *
  * @param <Command> the command type of the entities
  */
-public sealed interface EntityCommand<Command> extends KryoSerializable
-        permits ShardingEnvelope,
-                EntityCommand.Delete,
-                EntityCommand.Erase,
-                EntityCommand.Count,
-                EntityCommand.ListIds,
-                EntityCommand.Ring,
-                EntityCommand.GetGroups,
-                EntityCommand.Import,
-                EntityCommand.ForgetImport,
-                SplitCommand {
+@DoNotInherit
+public interface EntityCommand<Command> extends KryoSerializable {
     /** Deletes an entity. The reply is whether it existed. */
     record Delete<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
@@ -63,11 +55,6 @@ public sealed interface EntityCommand<Command> extends KryoSerializable
         public Import {
             ShardingEnvelope.checkId(entityId);
             events = List.copyOf(events);
-        }
-
-        /** Returns the import offset after this batch. */
-        long upTo() {
-            return events.isEmpty() ? after : events.get(events.size() - 1).number();
         }
     }
 

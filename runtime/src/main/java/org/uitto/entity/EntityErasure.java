@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;

@@ -1,9 +1,9 @@
 package org.uitto.entity;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.schema.SerializedFromField;
@@ -55,7 +55,9 @@ public sealed interface EntityEvent extends KryoSerializable {
             return new Happened(entityId, event instanceof NumberedEvent numbered ? numbered.withEvent(other) : other);
         }
 
-        NumberedEvent numbered() {
+        /** Returns the event with its metadata. Not for users. */
+        @InternalApi
+        public NumberedEvent numbered() {
             return event instanceof NumberedEvent numbered ? numbered : NumberedEvent.of(0, event);
         }
 
@@ -78,17 +80,12 @@ public sealed interface EntityEvent extends KryoSerializable {
     }
 
     /**
-     * Sets the deadlines of an entity's timers, as two numbers per timer; see
-     * {@link org.uitto.replicated.internal.behavior.NestedBehaviorTimers}.
+     * Sets the deadlines of an entity's timers, as two numbers per timer: a hash of its key, and milliseconds since the epoch.
      */
     record TimersSet(String entityId, List<Long> times) implements EntityEvent {
         /** Copies the list. */
         public TimersSet {
             times = List.copyOf(times);
-        }
-
-        static TimersSet of(String entityId, long[] times) {
-            return new TimersSet(entityId, Arrays.stream(times).boxed().toList());
         }
     }
 
@@ -109,12 +106,7 @@ public sealed interface EntityEvent extends KryoSerializable {
      * @param source the prefix of its persistence id in that journal
      * @param upTo the sequence number of the last imported event; 0 resets the entity to never imported
      */
-    record Imported(String entityId, String source, long upTo) implements EntityEvent {
-        @Nullable
-        ImportOffset offset() {
-            return upTo == 0 ? null : new ImportOffset(source, upTo, false);
-        }
-    }
+    record Imported(String entityId, String source, long upTo) implements EntityEvent {}
 
     /** An entity was deleted by an explicit request, not by its own behavior. */
     record Deleted(String entityId) implements EntityEvent {}

@@ -7,8 +7,4 @@ package org.uitto.entity;
  * @param minSlice the first {@linkplain EntityTypeKey#sliceOf slice} that it hosts
  * @param maxSlice the last slice that it hosts, inclusive
  */
-public record EntityGroup(String name, int minSlice, int maxSlice) {
-    static EntityGroup of(EntityTypeKey<?> key, SliceRange range) {
-        return new EntityGroup(range.groupOf(key), range.firstSlice(), range.endSlice() - 1);
-    }
-}
+public record EntityGroup(String name, int minSlice, int maxSlice) {}

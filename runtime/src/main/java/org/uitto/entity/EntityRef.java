@@ -20,6 +20,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.Immutable;
 

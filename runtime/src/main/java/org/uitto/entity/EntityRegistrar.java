@@ -1,5 +1,11 @@
 package org.uitto.entity;
 
+import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.storage.EntitiesSerializer;
+import org.uitto.entity.internal.storage.EntityRecordWithTimers;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.NumberedEventSerializer;
+import org.uitto.entity.internal.storage.SplitSerializer;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.replicated.NumberedEvent;
@@ -9,11 +15,6 @@ import org.uitto.replicated.NumberedEvent;
  * {@code uitto.kryo.registrars}.
  */
 public final class EntityRegistrar implements KryoRegistrar {
-    static final int HAPPENED = 225;
-    static final int TIMED_RECORD = 228;
-
-    /** Also marks the sequence number of an entity in a snapshot. */
-    static final int NUMBERED_EVENT = 238;
 
     /** Called when the actor system starts. */
     public EntityRegistrar() {}
@@ -25,12 +26,12 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityCommand.Count.class, 222);
         registrations.register(EntityCommand.ListIds.class, 223);
         registrations.register(EntityPage.class, 224);
-        registrations.register(EntityEvent.Happened.class, HAPPENED);
+        registrations.register(EntityEvent.Happened.class, EntitiesSerializer.HAPPENED);
         registrations.register(EntityEvent.Deleted.class, 226);
-        registrations.register(Entities.class, 227, new EntitiesSerializer(registrations.limits()));
+        registrations.register(EntityTable.class, 227, new EntitiesSerializer(registrations.limits()));
         registrations.register(
                 EntityRecordWithTimers.class,
-                TIMED_RECORD,
+                EntitiesSerializer.TIMED_RECORD,
                 new EntityRecordWithTimers.Serializer(registrations.limits()));
         registrations.register(EntityEvent.TimersSet.class, 229);
         registrations.register(EntityCommand.Ring.class, 230);
@@ -42,7 +43,9 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityCommand.ForgetImport.class, 236);
         registrations.register(EntityEvent.Imported.class, 237);
         registrations.register(
-                NumberedEvent.class, NUMBERED_EVENT, new NumberedEventSerializer(registrations.limits()));
+                NumberedEvent.class,
+                EntitiesSerializer.NUMBERED_EVENT,
+                new NumberedEventSerializer(registrations.limits()));
         registrations.register(ImportedState.class, 239);
         registrations.register(Split.class, 480, new SplitSerializer(registrations.limits()));
         registrations.register(GroupLayout.class, 481);

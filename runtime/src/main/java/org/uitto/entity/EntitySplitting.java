@@ -7,6 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.split.SplitRequest;
 
 /**
  * Splits the groups of an entity type while they serve, so that the type can use more cores and nodes. The new group

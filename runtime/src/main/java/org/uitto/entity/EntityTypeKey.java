@@ -57,8 +57,8 @@ public record EntityTypeKey<Command>(String name) {
         return Math.abs(hash % SLICES);
     }
 
-    /** Returns the default persistence id of an entity. */
-    String persistenceIdOf(String entityId) {
+    /** Returns the default persistence id of an entity: the name of the type, "|" and the entity id. */
+    public String persistenceIdOf(String entityId) {
         return name + '|' + entityId;
     }
 

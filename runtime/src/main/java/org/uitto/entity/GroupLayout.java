@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoSerializable;
 
 /**
@@ -18,13 +19,13 @@ import org.uitto.kryo.KryoSerializable;
 @InternalApi
 public record GroupLayout(int initialGroups, List<Split> splits) implements KryoSerializable {
     /** Bounds the size of a layout, which cancelled splits increase too. */
-    static final int MAX_SPLITS = 4 * EntityTypeKey.SLICES;
+    public static final int MAX_SPLITS = 4 * EntityTypeKey.SLICES;
 
     public GroupLayout {
         splits = List.copyOf(splits);
     }
 
-    static GroupLayout of(int initialGroups) {
+    public static GroupLayout of(int initialGroups) {
         return new GroupLayout(initialGroups, List.of());
     }
 
@@ -35,11 +36,11 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
 
     /** Returns the groups that own slices, in slice order. */
     public List<EntityGroup> groups(EntityTypeKey<?> key) {
-        return ranges().stream().map(range -> EntityGroup.of(key, range)).toList();
+        return ranges().stream().map(range -> range.toGroup(key)).toList();
     }
 
     /** Returns the slices of the groups that own some, in slice order. */
-    List<SliceRange> ranges() {
+    public List<SliceRange> ranges() {
         return everOwned(0, EntityTypeKey.SLICES - 1).stream()
                 .map(this::rangeOf)
                 .sorted(Comparator.comparingInt(SliceRange::firstSlice))
@@ -47,7 +48,7 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     }
 
     /** Returns the slices that a group owns now. */
-    SliceRange rangeOf(int number) {
+    public SliceRange rangeOf(int number) {
         SliceRange range = originalRangeOf(number);
         for (Split split : splits) {
             if (split.parent() == number && split.isEffective()) {
@@ -101,7 +102,7 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     }
 
     /** Returns the splits that have moved slices in this layout but not in {@code next}, which then comes from a restore. */
-    List<Split> undoneIn(GroupLayout next) {
+    public List<Split> undoneIn(GroupLayout next) {
         return splits.stream()
                 .filter(Split::isEffective)
                 .filter(split -> {
@@ -114,12 +115,12 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     }
 
     /** Returns the number that the next new group gets. */
-    int nextNumber() {
+    public int nextNumber() {
         return initialGroups + splits.size();
     }
 
     /** Returns one more than the highest number of a group that owns slices. */
-    int ownerNumberBound() {
+    public int ownerNumberBound() {
         for (int i = splits.size() - 1; i >= 0; i--) {
             if (splits.get(i).isEffective()) {
                 return splits.get(i).number() + 1;
@@ -129,7 +130,7 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     }
 
     /** Returns whether {@code next} is a valid new split, or the pending one in its next phase. */
-    boolean accepts(Split next) {
+    public boolean accepts(Split next) {
         Optional<Split> pending = pending();
         if (pending.isPresent()) {
             return pending.get().isFollowedBy(next);
@@ -147,14 +148,14 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     }
 
     /** Returns a copy with a split that it {@linkplain #accepts accepts}. */
-    GroupLayout with(Split next) {
+    public GroupLayout with(Split next) {
         List<Split> changed = new ArrayList<>(splits.subList(0, next.number() - initialGroups));
         changed.add(next);
         return new GroupLayout(initialGroups, changed);
     }
 
     /** Returns whether this layout is a later one than {@code other} of the same type. */
-    boolean isAfter(GroupLayout other) {
+    public boolean isAfter(GroupLayout other) {
         int last = splits.size() - 1;
         return splits.size() == other.splits.size()
                 ? last >= 0

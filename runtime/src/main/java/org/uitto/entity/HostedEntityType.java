@@ -12,6 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.ReplicatedActor;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.routing.GroupCountStore;
+import org.uitto.entity.internal.split.AutoSplitter;
+import org.uitto.entity.internal.split.Handovers;
+import org.uitto.entity.internal.split.SplitCoordinator;
+import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.internal.admin.SplitChecks.Participation;
 import org.uitto.replicated.Consistency;
 

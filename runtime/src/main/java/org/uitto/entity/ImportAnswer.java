@@ -9,7 +9,4 @@ import org.uitto.kryo.KryoSerializable;
  * @param upTo the sequence number of the last imported event; 0 if there is none
  * @param refusal why the entity accepts no more events; empty if it does
  */
-public record ImportAnswer(long upTo, Optional<String> refusal) implements KryoSerializable {
-    /** Nothing is imported yet, and the entity accepts events. */
-    static final ImportAnswer NOTHING = new ImportAnswer(0, Optional.empty());
-}
+public record ImportAnswer(long upTo, Optional<String> refusal) implements KryoSerializable {}

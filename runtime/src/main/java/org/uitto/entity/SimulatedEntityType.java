@@ -11,6 +11,12 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.routing.GroupCountStore;
+import org.uitto.entity.internal.split.SplitRequest;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -100,18 +106,18 @@ public final class SimulatedEntityType<Command> {
 
     /** Returns the slices that a replica with this state accepts commands for; empty if they are not set yet. */
     public static Optional<EntityGroup> slicesOf(EntityTypeKey<?> key, Entities state) {
-        return Optional.ofNullable(state.range()).map(range -> EntityGroup.of(key, range));
+        return Optional.ofNullable(((EntityTable) state).range()).map(range -> range.toGroup(key));
     }
 
     /** Returns whether the state of a replica schedules a timer for an entity. */
     public static boolean hasTimer(String entityId, Entities state) {
-        return state.timers().anyMatch(timer -> timer.entityId().equals(entityId));
+        return ((EntityTable) state).timers().anyMatch(timer -> timer.entityId().equals(entityId));
     }
 
     /** Returns the state of an entity in the state of a replica; empty if it has no such entity. */
     public static Optional<Object> stateOf(EntityTypeKey<?> key, String entityId, Entities state, KryoCodec codec)
             throws KryoSerializationException {
-        EntityRecord record = state.find(key.sliceOf(entityId), entityId);
+        EntityRecord record = ((EntityTable) state).find(key.sliceOf(entityId), entityId);
         return record == null ? Optional.empty() : Optional.of(record.state(codec));
     }
 
@@ -125,17 +131,17 @@ public final class SimulatedEntityType<Command> {
         }
 
         @Override
-        long nanoTime() {
+        public long nanoTime() {
             return node.nanoTime();
         }
 
         @Override
-        ActorRef<Object> ref(String group) {
+        public ActorRef<Object> ref(String group) {
             return node.ref(group);
         }
 
         @Override
-        <T> CompletionStage<T> read(
+        public <T> CompletionStage<T> read(
                 String group,
                 Consistency consistency,
                 Function<ActorRef<T>, EntityCommand<?>> command,
@@ -148,33 +154,33 @@ public final class SimulatedEntityType<Command> {
         }
 
         @Override
-        CompletionStage<ReadToken> token(String group, Duration timeout) {
+        public CompletionStage<ReadToken> token(String group, Duration timeout) {
             return node.token(group, timeout);
         }
 
         @Override
-        void start(ReplicatedActor<?> actor) {
+        public void start(ReplicatedActor<?> actor) {
             node.start(actor);
         }
 
         @Override
-        void hideUntil(String group, CompletionStage<?> isInUse) {
+        public void hideUntil(String group, CompletionStage<?> isInUse) {
             // A simulated node reports no health.
         }
 
         @Override
-        void stop(String group) {
+        public void stop(String group) {
             node.stop(group);
         }
 
         @Override
-        Consumer<GroupLayout> layoutStore(EntityTypeKey<?> key, Consumer<GroupLayout> onRead) {
+        public Consumer<GroupLayout> layoutStore(EntityTypeKey<?> key, Consumer<GroupLayout> onRead) {
             return node.spawn(GroupCountStore.props(GroupCountStore.persistenceId(key, node.name()), onRead), "layout")
                     ::tell;
         }
 
         @Override
-        SplitChecks checks() {
+        public SplitChecks checks() {
             return node.checks();
         }
     }

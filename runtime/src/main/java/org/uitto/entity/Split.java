@@ -52,7 +52,7 @@ public record Split(int number, int parent, int firstSlice, int endSlice, Phase 
         return phase == Phase.PLANNED || phase == Phase.CUTTING;
     }
 
-    Split in(Phase next) {
+    public Split in(Phase next) {
         boolean hasEnded = next == Phase.DONE || next == Phase.CANCELLED;
         return new Split(number, parent, firstSlice, endSlice, next, hasEnded ? Map.of() : members);
     }

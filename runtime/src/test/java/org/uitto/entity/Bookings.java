@@ -9,6 +9,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
@@ -65,9 +67,9 @@ final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event
         this.version = version;
     }
 
-    static Rehearsal<EntityCommand<Command>, EntityEvent, Entities> host(
+    static Rehearsal<EntityCommand<Command>, EntityEvent, EntityTable> host(
             ActorSystem<?> system, Version version, LongSupplier clock) {
-        var host = Entity.of(KEY, context -> new Bookings(version)).hostBehavior(system);
+        var host = Entity.of(KEY, context -> new Bookings(version)).host(system, EntityHostParameters.singleGroup());
         ((NestedBehaviorHost) host).useClock(clock);
         return Rehearsal.of(host);
     }

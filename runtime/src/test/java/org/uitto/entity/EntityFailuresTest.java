@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.entity.EntityEvent.Deleted;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.Notebook.Fault;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.LargeObjects;
@@ -45,9 +47,9 @@ class EntityFailuresTest {
 
     /** The host of one replica, with its state. */
     private static final class Host {
-        final Rehearsal<EntityCommand<Notebook.Command>, EntityEvent, Entities> handlers;
+        final Rehearsal<EntityCommand<Notebook.Command>, EntityEvent, EntityTable> handlers;
         final NestedBehaviorHost.Failures failures;
-        Entities state;
+        EntityTable state;
 
         Host(Supplier<Fault> fault, boolean isolates) {
             var host = Entity.of(
@@ -56,7 +58,7 @@ class EntityFailuresTest {
                                     context.getEntityId(),
                                     fault.get(),
                                     KIT.system().ignoreRef()))
-                    .hostBehavior(KIT.system());
+                    .host(KIT.system(), EntityHostParameters.singleGroup());
             handlers = Rehearsal.of(host);
             failures = ((NestedBehaviorHost) host).failures().orElseThrow();
             state = handlers.emptyState();
@@ -93,7 +95,7 @@ class EntityFailuresTest {
             Notebook.ofClasses = fault;
             Host next = new Host(fault);
             String manifest = Integer.toString(KryoCodec.get(KIT.system()).idOf(state));
-            next.state = (Entities) next.failures.restored(snapshots.read(
+            next.state = (EntityTable) next.failures.restored(snapshots.read(
                     manifest, new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), shapes, omission -> {}));
             return next;
         }
@@ -224,7 +226,7 @@ class EntityFailuresTest {
     @Test
     void aSimulationReportsAnEntityThatFailsOnAFollower() {
         IdentityHashMap<Object, Integer> activations = new IdentityHashMap<>();
-        var kit = ReplicatedTestKit.<EntityCommand<Notebook.Command>, EntityEvent, Entities>in(
+        var kit = ReplicatedTestKit.<EntityCommand<Notebook.Command>, EntityEvent, EntityTable>in(
                         "notebooks",
                         system -> Entity.of(Notebook.KEY, context -> {
                                     if (context.getEntityId().equals(VICTIM)
@@ -233,7 +235,7 @@ class EntityFailuresTest {
                                     }
                                     return new Notebook(context.getEntityId(), Fault.NONE, system.ignoreRef());
                                 })
-                                .hostBehavior(system))
+                                .host(system, EntityHostParameters.singleGroup()))
                 .config(Notebook.REGISTRATIONS)
                 .clients(1)
                 .commands(

@@ -9,6 +9,9 @@ import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Rehearsal;
@@ -32,7 +35,7 @@ class EntityGroupCountTest {
     }
 
     /** Returns the first group of the type, led by a node that is configured for {@code groups} groups. */
-    private static Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> first(int groups) {
+    private static Rehearsal<EntityCommand<Purse.Command>, EntityEvent, EntityTable> first(int groups) {
         return Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(null, groups, part -> {})));
     }
 
@@ -90,7 +93,7 @@ class EntityGroupCountTest {
                 two.handle(two.emptyState(), new ShardingEnvelope<>(SECOND, new Purse.Look(Rehearsal.asker())))
                         .reply());
         assertTrue(two.timers(two.emptyState()).toString().contains("Ring"));
-        Entities divided = two.handle(two.emptyState(), own).state();
+        EntityTable divided = two.handle(two.emptyState(), own).state();
 
         assertEquals(2, divided.groups());
         assertEquals("Timers{}", two.timers(divided).toString());
@@ -102,7 +105,7 @@ class EntityGroupCountTest {
     @Test
     void aGroupRefusesEntitiesOfAnotherAndNamesIt() {
         var two = first(2);
-        Entities divided = two.handle(two.emptyState(), getGroups(true)).state();
+        EntityTable divided = two.handle(two.emptyState(), getGroups(true)).state();
         assertEquals(5L, two.handle(divided, put(FIRST)).reply());
 
         for (EntityCommand<Purse.Command> command :
@@ -123,17 +126,17 @@ class EntityGroupCountTest {
     @Test
     void snapshotsRecordTheirSliceRange() throws KryoSerializationException {
         var two = first(2);
-        Entities undecided = two.emptyState();
-        Entities divided = two.handle(undecided, getGroups(true)).state();
-        Entities some = two.handle(divided, put(FIRST)).state();
+        EntityTable undecided = two.emptyState();
+        EntityTable divided = two.handle(undecided, getGroups(true)).state();
+        EntityTable some = two.handle(divided, put(FIRST)).state();
         SliceRange second = new SliceRange(1, 2);
         var other = Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(second, 2, part -> {})));
-        Entities others = other.handle(other.emptyState(), put(SECOND)).state();
+        EntityTable others = other.handle(other.emptyState(), put(SECOND)).state();
 
-        for (Entities entities : List.of(undecided, divided, some, other.emptyState(), others)) {
+        for (EntityTable entities : List.of(undecided, divided, some, other.emptyState(), others)) {
             KryoCodec codec = KryoCodec.get(KIT.system());
             byte[] bytes = codec.toBytes(entities);
-            Entities read = (Entities) codec.fromBytes(227, bytes, 0, bytes.length);
+            EntityTable read = (EntityTable) codec.fromBytes(227, bytes, 0, bytes.length);
 
             assertEquals(entities, read);
             assertEquals(entities.range(), read.range());

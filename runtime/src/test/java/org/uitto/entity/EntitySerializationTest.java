@@ -18,6 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.EntityTimerDeadline;
+import org.uitto.entity.internal.storage.ImportOffset;
+import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.wire.LayoutCheck;
@@ -87,8 +92,8 @@ class EntitySerializationTest {
     }
 
     /** Two entities in slice {@code 1}, one active and one passivated. */
-    private static Entities two() throws KryoSerializationException {
-        return Entities.NONE
+    private static EntityTable two() throws KryoSerializationException {
+        return EntityTable.NONE
                 .with(1, "b", null, new EntityRecord(codec.rest(new Purse.Coins("b", 2, false))))
                 .with(1, "a", null, new EntityRecord(new Purse.Coins("a", 1, false)));
     }
@@ -103,11 +108,11 @@ class EntitySerializationTest {
 
     @Test
     void aStateEncodesItsSliceRange() throws KryoSerializationException {
-        Entities third = Entities.none(codec, new SliceRange(2, 3));
+        EntityTable third = EntityTable.none(codec, new SliceRange(2, 3));
         String hex = HexFormat.of().formatHex(codec.toBytes(third));
 
         assertEquals("aa05d60203" + "00".repeat(342), hex);
-        assertEquals("0000", HexFormat.of().formatHex(codec.toBytes(Entities.NONE)));
+        assertEquals("0000", HexFormat.of().formatHex(codec.toBytes(EntityTable.NONE)));
         for (String wrong :
                 List.of("aa05d502", "aa05d60200", "aa05d60204", "ffffffff0f0101", "00800803", "0001ffffffff0f")) {
             byte[] bytes = HexFormat.of().parseHex(wrong + "00".repeat(1024));
@@ -119,12 +124,12 @@ class EntitySerializationTest {
 
     @Test
     void timersPrecedeTheStateOfTheirEntity() throws KryoSerializationException {
-        Entities timed = two().with(
+        EntityTable timed = two().with(
                         1, "a", two().find(1, "a"), EntityRecord.of(new Purse.Coins("a", 1, false), new long[] {
                             7, 5, 8, 3
                         }));
         byte[] bytes = codec.toBytes(timed);
-        Entities read = (Entities) codec.fromBytes(227, bytes, 0, bytes.length);
+        EntityTable read = (EntityTable) codec.fromBytes(227, bytes, 0, bytes.length);
 
         assertEquals(
                 "00800800028261e50102" + "07000000000000000500000000000000" + "08000000000000000300000000000000"
@@ -138,7 +143,7 @@ class EntitySerializationTest {
 
     @Test
     void importOffsetsFollowTheEntities() throws KryoSerializationException {
-        Entities imported = two().withImport(1, "a", new ImportOffset("A|", 3, true))
+        EntityTable imported = two().withImport(1, "a", new ImportOffset("A|", 3, true))
                 .withImport(1, "c", new ImportOffset("A|", 4, false))
                 .withImport(2, "d", new ImportOffset("B|", 5, false));
         byte[] bytes = codec.toBytes(imported);

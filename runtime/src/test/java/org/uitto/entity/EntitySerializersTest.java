@@ -30,6 +30,9 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.storage.EntitiesSerializer;
+import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -96,12 +99,12 @@ class EntitySerializersTest {
     /** The host of one replica, with its state. */
     private static final class Host {
         final ActorSystem<?> system;
-        final Rehearsal<EntityCommand<Playlist.Command>, EntityEvent, Entities> handlers;
+        final Rehearsal<EntityCommand<Playlist.Command>, EntityEvent, EntityTable> handlers;
         final NestedBehaviorHost.Failures failures;
-        Entities state;
+        EntityTable state;
 
         Host(ActorSystem<?> system, UnaryOperator<String> bug) {
-            var host = Playlist.entity(bug).hostBehavior(system);
+            var host = Playlist.entity(bug).host(system, EntityHostParameters.singleGroup());
             this.system = system;
             handlers = Rehearsal.of(host);
             failures = ((NestedBehaviorHost) host).failures().orElseThrow();
@@ -127,7 +130,7 @@ class EntitySerializersTest {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             ClassShapes shapes = LargeObjects.of(system).write(state, chunk -> bytes.writeBytes(chunk.toArray()));
             Host host = new Host(next, identity());
-            host.state = (Entities) host.failures.restored(LargeObjects.of(next)
+            host.state = (EntityTable) host.failures.restored(LargeObjects.of(next)
                     .read(
                             Integer.toString(KryoCodec.get(system).idOf(state)),
                             new ByteArrayInputStream(bytes.toByteArray()),
@@ -207,7 +210,7 @@ class EntitySerializersTest {
     @Test
     void leavesEarlierVersionsOfAMutableStateUnchanged() {
         Host host = new Host(JSON, identity()).play("list", "one", "two");
-        Entities committed = host.state;
+        EntityTable committed = host.state;
 
         host.play("list", "uncommitted");
         host.state = committed;
@@ -286,7 +289,7 @@ class EntitySerializersTest {
         byte[] bytes = KryoCodec.get(JSON).toBytes(new Happened("victim", new Note("unreadable")));
 
         Object placeholder = host.failures
-                .placeholder(Integer.toString(EntityRegistrar.HAPPENED), new Input(bytes), ClassShapes.NONE)
+                .placeholder(Integer.toString(EntitiesSerializer.HAPPENED), new Input(bytes), ClassShapes.NONE)
                 .orElseThrow();
         host.state = host.handlers.apply(host.state, (EntityEvent) placeholder);
 

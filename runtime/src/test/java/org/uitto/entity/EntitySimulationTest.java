@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;

@@ -13,9 +13,12 @@ import org.uitto.entity.Bookings.Command;
 import org.uitto.entity.Bookings.Hold;
 import org.uitto.entity.Bookings.Version;
 import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.EntityTimerDeadline;
+import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
-import org.uitto.replicated.internal.behavior.NestedBehaviorTimers;
 
 /** Tests when the timers of one entity fire, without Raft, when the next leader may run another version of the code. */
 class EntityTimerDeadlineTest {
@@ -32,7 +35,7 @@ class EntityTimerDeadlineTest {
         KIT.shutdownTestKit();
     }
 
-    private Rehearsal<EntityCommand<Command>, EntityEvent, Entities> node(Version version) {
+    private Rehearsal<EntityCommand<Command>, EntityEvent, EntityTable> node(Version version) {
         return Bookings.host(KIT.system(), version, () -> now);
     }
 
@@ -41,23 +44,23 @@ class EntityTimerDeadlineTest {
     }
 
     /** Advances the clock to the next timer, fires it, and returns the outcome. */
-    private Rehearsal.Outcome<EntityEvent, Entities> fireNext(
-            Rehearsal<EntityCommand<Command>, EntityEvent, Entities> node, Entities state) {
+    private Rehearsal.Outcome<EntityEvent, EntityTable> fireNext(
+            Rehearsal<EntityCommand<Command>, EntityEvent, EntityTable> node, EntityTable state) {
         EntityTimerDeadline next = state.nextTimers(1).get(0);
         now = Math.max(now, next.atMillis());
         return node.handle(state, new EntityCommand.Ring<>(next.entityId(), next.atMillis()));
     }
 
-    private static List<Object> entityEvents(Rehearsal.Outcome<EntityEvent, Entities> outcome) {
+    private static List<Object> entityEvents(Rehearsal.Outcome<EntityEvent, EntityTable> outcome) {
         return outcome.events().stream()
                 .filter(Happened.class::isInstance)
                 .map(event -> ((Happened) event).event())
                 .toList();
     }
 
-    private Entities twoHeld() {
+    private EntityTable twoHeld() {
         var node = node(Version.FIRST);
-        Entities one = node.handle(node.emptyState(), hold("A", NOON)).state();
+        EntityTable one = node.handle(node.emptyState(), hold("A", NOON)).state();
         return node.handle(one, hold("B", NEXT_YEAR)).state();
     }
 
@@ -89,10 +92,11 @@ class EntityTimerDeadlineTest {
     private static long retryDelayMillis(long lateMillis, long leadsMillis) {
         var timers = new NestedBehaviorAdapter<>(new Bookings(Version.FIRST))
                 .timers()
+                .map(NestedBehaviorTimers::new)
                 .orElseThrow();
         var held = new Bookings.Held(List.of("A"), List.of(NOON));
         long now = NOON + lateMillis;
-        return timers.due(held, timers.after(held, NestedBehaviorTimers.NONE, held, 1), 0, now, now - leadsMillis)
+        return timers.due(held, timers.after(held, EntityRecord.NO_TIMERS, held, 1), 0, now, now - leadsMillis)
                         .orElseThrow()
                         .nextAtMillis()
                 - now;
@@ -122,7 +126,7 @@ class EntityTimerDeadlineTest {
     @Test
     void postponesATimerWhoseEventIsNotCommitted() {
         var node = node(Version.FIRST);
-        Entities held = twoHeld();
+        EntityTable held = twoHeld();
 
         assertEquals(List.of(new Bookings.Released("A")), entityEvents(fireNext(node, held)));
         var again = fireNext(node, held);
@@ -133,9 +137,9 @@ class EntityTimerDeadlineTest {
 
     @Test
     void theNextEventAdoptsTheNewVersionsTimers() {
-        Entities held = twoHeld();
+        EntityTable held = twoHeld();
         var hourly = node(new Version(false, -5_000, Duration.ofHours(1)));
-        Entities after = hourly.handle(held, hold("C", NEXT_YEAR)).state();
+        EntityTable after = hourly.handle(held, hold("C", NEXT_YEAR)).state();
         assertEquals(now + 3_600_000, after.nextTimers(1).get(0).atMillis());
 
         var often = node(new Version(false, -5_000, Duration.ofMinutes(1)));

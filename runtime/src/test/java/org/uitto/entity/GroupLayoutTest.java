@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.Split.Phase;
+import org.uitto.entity.internal.storage.SliceRange;
 
 class GroupLayoutTest {
     private static final Map<String, String> MEMBERS = Map.of("a", "127.0.0.1:1");

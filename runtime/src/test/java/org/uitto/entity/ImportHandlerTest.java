@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityEvent.Imported;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Rehearsal;
@@ -22,24 +25,24 @@ import org.uitto.replicated.Rehearsal;
 class ImportHandlerTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
 
-    private final Rehearsal<EntityCommand<Purse.Command>, EntityEvent, Entities> host =
-            Rehearsal.of(Purse.entity().hostBehavior(KIT.system()));
+    private final Rehearsal<EntityCommand<Purse.Command>, EntityEvent, EntityTable> host =
+            Rehearsal.of(Purse.entity().host(KIT.system(), EntityHostParameters.singleGroup()));
 
-    private Entities all = host.emptyState();
+    private EntityTable all = host.emptyState();
 
     @AfterAll
     static void stop() {
         KIT.shutdownTestKit();
     }
 
-    private Rehearsal.Outcome<EntityEvent, Entities> handle(EntityCommand<Purse.Command> command) {
+    private Rehearsal.Outcome<EntityEvent, EntityTable> handle(EntityCommand<Purse.Command> command) {
         var outcome = host.handle(all, command);
         all = outcome.state();
         return outcome;
     }
 
     /** Imports events for anna, with the sequence numbers that follow {@code after}. */
-    private Rehearsal.Outcome<EntityEvent, Entities> importEvents(long after, Object... events) {
+    private Rehearsal.Outcome<EntityEvent, EntityTable> importEvents(long after, Object... events) {
         List<OldEvent> old = new ArrayList<>();
         for (Object event : events) {
             old.add(new OldEvent(after + old.size() + 1, List.of(event)));
@@ -96,7 +99,7 @@ class ImportHandlerTest {
 
     @Test
     void importOffsetsSurviveASnapshot() throws KryoSerializationException {
-        Entities none = all;
+        EntityTable none = all;
         importEvents(0, new Purse.Changed(1));
         handle(new Import<>(
                 "bert",
@@ -109,12 +112,12 @@ class ImportHandlerTest {
         KryoCodec codec = KryoCodec.get(KIT.system());
         byte[] bytes = codec.toBytes(all);
 
-        Entities read = (Entities) codec.fromBytes(codec.idOf(all), bytes, 0, bytes.length);
+        EntityTable read = (EntityTable) codec.fromBytes(codec.idOf(all), bytes, 0, bytes.length);
 
         assertEquals(all, read);
         assertEquals(2, read.count());
         assertArrayEquals(bytes, codec.toBytes(read));
-        Entities before = all;
+        EntityTable before = all;
         handle(new ShardingEnvelope<>("anna", new Purse.Put(0, Rehearsal.asker())));
         assertNotEquals(before, all, "anna has persisted an event of her own");
 

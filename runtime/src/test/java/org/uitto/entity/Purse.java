@@ -12,10 +12,11 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** An entity that holds one owner's money and uses every entity feature. */
-class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.Coins> implements Deletable<Purse.Coins> {
+public class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.Coins>
+        implements Deletable<Purse.Coins> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Purse");
 
-    static final Config REGISTRATIONS = ConfigFactory.parseString("""
+    public static final Config REGISTRATIONS = ConfigFactory.parseString("""
             uitto.kryo.registrations {
               "org.uitto.entity.Purse$Command" { Put = 1200, Take = 1201, Look = 1202, Burn = 1203, Rest = 1204, Change = 1208, Lose = 1209 }
               "org.uitto.entity.Purse$Event" { Changed = 1205, Burnt = 1206, Lost = 1210 }
@@ -42,7 +43,7 @@ class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.Coins> 
 
     sealed interface Event extends KryoSerializable {}
 
-    record Changed(long by) implements Event {}
+    public record Changed(long by) implements Event {}
 
     record Burnt() implements Event {}
 

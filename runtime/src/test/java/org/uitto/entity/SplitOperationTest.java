@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Raft;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;

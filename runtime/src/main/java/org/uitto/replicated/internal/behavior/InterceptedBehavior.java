@@ -111,13 +111,6 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     }
 
     @Override
-    public void prefetch(Object state, List<?> upcoming) {
-        if (behavior instanceof NestedBehaviorHost host) {
-            host.prefetch(state, upcoming);
-        }
-    }
-
-    @Override
     protected State emptyState() {
         return Inside.emptyState(behavior);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
+import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.state.DurableStateBehavior;
 
@@ -153,8 +155,8 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     }
 
     /** Returns its timers; empty if the behavior never has any. */
-    public Optional<NestedBehaviorTimers<Command, State>> timers() {
-        return behavior.hasTimers() ? Optional.of(new NestedBehaviorTimers<>(behavior)) : Optional.empty();
+    public Optional<Function<State, Timers<Command>>> timers() {
+        return behavior.hasTimers() ? Optional.of(behavior::timers) : Optional.empty();
     }
 
     /** Returns the signal types that it handles. */

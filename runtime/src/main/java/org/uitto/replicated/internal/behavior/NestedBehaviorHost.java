@@ -113,10 +113,4 @@ public interface NestedBehaviorHost {
 
     /** Passes whether the group has agreed on version 3, to a behavior that may not depend on the Raft packages. */
     default void useThirdVersion(BooleanSupplier isAgreed) {}
-
-    /**
-     * Announces commands or events that are about to be handled in order, starting from {@code state}, so that their
-     * data can be prefetched together. Has no observable effect.
-     */
-    void prefetch(Object state, List<?> upcoming);
 }

@@ -61,7 +61,7 @@ final class CommandBatchHandler<Command, Event, State> {
                 ? local
                 : decode(batch, (SerializedCommands) batch.payload());
         long firstNumber = batch.header().firstNumber();
-        leadership.beginBatch(decoded.commands());
+        leadership.beginBatch();
         for (long number = fromNumber; number < firstNumber + decoded.count(); number++) {
             Object command = decoded.commands().get((int) (number - firstNumber));
             if (!leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {

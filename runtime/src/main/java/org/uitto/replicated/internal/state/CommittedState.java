@@ -58,7 +58,6 @@ public final class CommittedState<Event, State> {
     /** Events that are deserialized but not applied yet. Empty between calls. */
     private final List<Event> pendingEvents = new ArrayList<>();
 
-    private @Nullable NestedBehaviorHost host;
     private NestedBehaviorHost.@Nullable Failures failures;
     private @Nullable ErasingHost erasingHost;
     private Erasures erasures = Erasures.NONE;
@@ -114,7 +113,7 @@ public final class CommittedState<Event, State> {
 
     /** Attaches the hosting behavior, which is then notified of events before they are applied. */
     public void attachHost(NestedBehaviorHost hosting, AgreedProtocolVersion agreed) {
-        host = hosting;
+
         failures = hosting.failures().orElse(null);
         erasingHost = hosting instanceof ErasingHost erasing ? erasing : null;
         version = agreed;
@@ -319,9 +318,7 @@ public final class CommittedState<Event, State> {
     }
 
     private void applyPending() {
-        if (host != null && pendingEvents.size() > 1) {
-            host.prefetch(state, pendingEvents);
-        }
+
         if (eventHandler instanceof DefensiveCopyBehavior.Replaying<State, Event> replaying) {
             state = replaying.applyAll(state, pendingEvents);
         } else {

@@ -332,12 +332,9 @@ public final class LeaderTermState<Command, Event, State> {
         }
     }
 
-    /** Announces the commands that are {@linkplain #handle handled} next. */
-    public void beginBatch(List<?> commands) {
+    /** Announces the next batch of commands. */
+    public void beginBatch() {
         deduplicator.beginBatch();
-        if (host != null && commands.size() > 1) {
-            host.prefetch(speculative, commands);
-        }
     }
 
     private @Nullable String entityOf(Object command) {

@@ -1,0 +1,179 @@
+package org.uitto.entity.internal.host;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+
+/**
+ * A direct-mapped cache of the most recently used entities, with their deserialized states and behaviors. An entity's
+ * id determines its bucket, and activating it passivates the previous occupant. Not thread-safe.
+ */
+final class ActiveEntityCache<Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(ActiveEntityCache.class);
+
+    /**
+     * An active entity.
+     *
+     * @param record null if it has no events yet
+     * @param hasChanged whether it has applied an event since it was activated
+     */
+    record ActiveEntity<Command>(
+            @Nullable EntityRecord record, Object state, EntityInstance<Command> instance, boolean hasChanged) {
+        /** Returns whether this entry holds the state of {@code other}. */
+        boolean isOf(@Nullable EntityRecord other) {
+            return record == null ? other == null : record.isSameAs(other);
+        }
+    }
+
+    private final EntityTypeKey<Command> key;
+    private final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
+    private final KryoCodec codec;
+    private final MutableStateCopier guard;
+    private final @Nullable ActiveEntity<Command>[] entries;
+
+    // Per bucket. The occupant is usually another entity and not in the CPU cache; these arrays avoid dereferencing it.
+    private final int[] hashes;
+    private final boolean[] needsPassivation;
+
+    private BooleanSupplier isMemoryFull = () -> false;
+    private boolean hasLoggedPassivationFailure;
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
+    ActiveEntityCache(
+            EntityTypeKey<Command> key,
+            Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
+            KryoCodec codec,
+            MutableStateCopier guard,
+            int count) {
+        this.key = key;
+        this.behaviors = behaviors;
+        this.codec = codec;
+        this.guard = guard;
+        this.entries = new ActiveEntity[count];
+        this.hashes = new int[count];
+        this.needsPassivation = new boolean[count];
+    }
+
+    /** Sets how to find out whether this node is at its memory limit. */
+    void useMemoryLimit(BooleanSupplier isReached) {
+        isMemoryFull = isReached;
+    }
+
+    private int bucketOf(String id) {
+        int hash = id.hashCode()
+                * 0x9E3779B9; // Spreads the adjacent hash codes of ids that differ only in their last characters.
+        return (int) ((Integer.toUnsignedLong(hash) * entries.length) >>> 32);
+    }
+
+    private @Nullable ActiveEntity<Command> find(String id) {
+        int bucket = bucketOf(id);
+        ActiveEntity<Command> known = hashes[bucket] == id.hashCode() ? entries[bucket] : null;
+        return known != null && known.instance.hasId(id) ? known : null;
+    }
+
+    /**
+     * Activates an entity if it is passivated. An entity without a record has its empty state.
+     *
+     * <p>On a leader, an entity with uncommitted events has two records: reads use the committed one and commands the
+     * speculative one. Both share one behavior instance, and the speculative one stays in the cache.
+     */
+    ActiveEntity<Command> activate(@Nullable EntityRecord record, String id) {
+        ActiveEntity<Command> known = find(id);
+        if (known != null && known.isOf(record)) {
+            return known;
+        }
+        ActiveEntity<Command> activated;
+        if (known != null) {
+            activated = activateWith(known.instance, record);
+            if (known.hasChanged) {
+                return activated;
+            }
+        } else {
+            activated = activateWith(new EntityInstance<>(id, behaviors.apply(id), guard), record);
+        }
+        put(id, activated);
+        return activated;
+    }
+
+    private ActiveEntity<Command> activateWith(EntityInstance<Command> instance, @Nullable EntityRecord record) {
+        return new ActiveEntity<>(
+                record,
+                record == null
+                        ? instance.behavior().emptyState()
+                        : instance.behavior().fromSnapshot(stateOf(record)),
+                instance,
+                false);
+    }
+
+    private Object stateOf(EntityRecord record) {
+        try {
+            return record.state(codec);
+        } catch (KryoSerializationException e) {
+            throw new IllegalStateException("Cannot deserialize the state of an entity: " + e.getMessage(), e);
+        }
+    }
+
+    /** Evicts a deleted entity, so that a new entity with the same id gets a new behavior instance. */
+    void evict(String id) {
+        if (find(id) != null) {
+            entries[bucketOf(id)] = null;
+        }
+    }
+
+    /**
+     * Returns the record that replaces that of {@code before} after an event. The first event after activation
+     * serializes the state immediately, because the entity is probably one of very many and will be passivated before
+     * its next event. So does every event at the memory limit, because a serialized record can be packed.
+     */
+    EntityRecord next(String id, ActiveEntity<Command> before, Object state, long[] times, long sequenceNr) {
+        EntityRecord record = EntityRecord.of(before.instance.behavior().toSnapshot(state), times, sequenceNr);
+        if (!before.hasChanged || isMemoryFull.getAsBoolean()) {
+            passivate(record);
+        }
+        put(id, new ActiveEntity<>(record, state, before.instance, true));
+        return record;
+    }
+
+    /** Returns the record that replaces {@code record} when its timers are set. Does not activate the entity. */
+    EntityRecord withTimes(String id, EntityRecord record, long[] times) {
+        EntityRecord next = record.withTimes(times);
+        ActiveEntity<Command> known = find(id);
+        if (known != null && known.isOf(record)) {
+            put(id, new ActiveEntity<>(next, known.state, known.instance, known.hasChanged));
+        }
+        return next;
+    }
+
+    private void put(String id, ActiveEntity<Command> next) {
+        int bucket = bucketOf(id);
+        ActiveEntity<Command> last = entries[bucket];
+        if (needsPassivation[bucket] && last != null && last.instance != next.instance && last.record != null) {
+            passivate(last.record);
+        }
+        entries[bucket] = next;
+        hashes[bucket] = id.hashCode();
+        needsPassivation[bucket] = next.record != null && !next.record.isSerialized();
+    }
+
+    private void passivate(EntityRecord record) {
+        try {
+            record.passivate(codec);
+        } catch (KryoSerializationException e) {
+            if (!hasLoggedPassivationFailure) {
+                hasLoggedPassivationFailure = true;
+                LOG.error(
+                        "Cannot serialize an entity state of {}: it stays in memory unserialized, and snapshots will fail",
+                        key.group(),
+                        e);
+            }
+        }
+    }
+}

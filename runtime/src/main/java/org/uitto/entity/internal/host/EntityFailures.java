@@ -1,0 +1,278 @@
+package org.uitto.entity.internal.host;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.internal.storage.EntitiesSerializer;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.FailedEntityRecord;
+import org.uitto.entity.internal.storage.NumberedEventSerializer;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.FailedEntities.Failure;
+import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+
+/**
+ * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedEntityRecord}, which collects
+ * its later events. They are tried again with each event, command and read for the entity, and whenever a snapshot is restored.
+ *
+ * <p>Whether an entity has failed depends on the code of the node, so it is no part of the replicated state: replicas with different code agree again
+ * as soon as they can all apply the events. Not thread-safe.
+ */
+final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
+    private static final Logger LOG = LoggerFactory.getLogger(EntityFailures.class);
+
+    /** One faulty release can fail millions of entities. */
+    private static final int MAX_LOGGED = 20;
+
+    /** Applies one event to an entity that has not failed; throws what application code throws. */
+    interface Applier {
+        EntityTable apply(EntityTable entities, @Nullable EntityRecord record, EntityEvent event);
+    }
+
+    private final EntityTypeKey<Command> key;
+    private final KryoCodec codec;
+    private final ActiveEntityCache<Command> cache;
+    private final Applier applier;
+
+    /** Some entities that are up to date, but whose last activation for a command or read failed. */
+    private final Map<String, Failure> notActivated = new TreeMap<>();
+
+    private boolean isIsolating;
+    private int loggedCount;
+
+    EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> cache, Applier applier) {
+        this.key = key;
+        this.codec = codec;
+        this.cache = cache;
+        this.applier = applier;
+    }
+
+    @Override
+    public void isolate() {
+        isIsolating = true;
+    }
+
+    /** Returns the entity with its current state, or throws an {@link IllegalStateException} that names it. */
+    ActiveEntity<Command> activate(EntityTable entities, String id, @Nullable EntityRecord found) {
+        EntityRecord record =
+                found instanceof FailedEntityRecord failed ? find(retry(entities, id, failed, false), id) : found;
+        if (record instanceof FailedEntityRecord failed) {
+            throw unavailable(failed.failure(), null);
+        }
+        try {
+            ActiveEntity<Command> entity = cache.activate(record, id);
+            if (!notActivated.isEmpty()) {
+                notActivated.remove(id);
+            }
+            return entity;
+        } catch (Throwable thrown) {
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            Failure failure = new Failure(id, "", e.toString());
+            if (record != null
+                    && notActivated.size() < FailedEntities.MAX_NAMED) { // Otherwise the id may just be invalid.
+                notActivated.put(id, failure);
+            }
+            throw unavailable(failure, e);
+        }
+    }
+
+    /** Returns {@code entities} after the committed {@code event} has thrown {@code cause} for an entity that had not failed before. */
+    EntityTable failed(EntityTable entities, @Nullable EntityRecord record, EntityEvent event, Throwable cause) {
+        String id = event.entityId();
+        FailedEntityRecord failed = lastGood(id, record).with(retained(event)).withFailure(failure(event, cause, true));
+        return entities.with(key.sliceOf(id), id, record, failed);
+    }
+
+    /** Returns {@code entities} after a committed {@link #placeholder} for an entity that had not failed before. */
+    EntityTable unreadable(EntityTable entities, @Nullable EntityRecord record, Happened event) {
+        return retry(
+                entities, event.entityId(), lastGood(event.entityId(), record).with(event), true);
+    }
+
+    /**
+     * Returns {@code entities} after {@code event} of an entity that has failed before.
+     *
+     * @param mustSucceed whether to throw if it still fails, because the event is not committed yet
+     */
+    EntityTable append(EntityTable entities, FailedEntityRecord record, EntityEvent event, boolean mustSucceed) {
+        EntityTable next = retry(entities, event.entityId(), record.with(retained(event)), false);
+        if (mustSucceed && find(next, event.entityId()) instanceof FailedEntityRecord failed) {
+            throw unavailable(failed.failure(), null);
+        }
+        return next;
+    }
+
+    @Override
+    public Object restored(Object state) {
+        EntityTable entities = (EntityTable) state;
+        for (String id : entities.failedIds(Integer.MAX_VALUE)) {
+            if (find(entities, id) instanceof FailedEntityRecord failed) {
+                entities = retry(entities, id, failed, true);
+            }
+        }
+        return entities;
+    }
+
+    /**
+     * Applies as many of the pending events as possible. {@code failed} replaces the record that {@code entities} has
+     * for {@code id}.
+     */
+    private EntityTable retry(EntityTable entities, String id, FailedEntityRecord failed, boolean logs) {
+        int slice = key.sliceOf(id);
+        EntityRecord current = find(entities, id);
+        Object state = failed.lastState();
+        EntityTable next;
+        try {
+            next = state == null
+                    ? entities.without(slice, id, current)
+                    : entities.with(
+                            slice, id, current, new EntityRecord(codec.rest(valueOf(state)), failed.sequenceNr()));
+        } catch (KryoSerializationException e) {
+            String error = "state " + className(Objects.requireNonNull(state)) + ": " + e.getMessage();
+            Failure failure = report(new Failure(id, "", error), e, logs);
+            return entities.with(slice, id, current, failed.withFailure(failure));
+        }
+        for (int done = 0; done < failed.pending().size(); done++) {
+            EntityRecord record = find(next, id);
+            EntityEvent event = failed.pending().apply(done);
+            try {
+                next = applier.apply(
+                        next,
+                        record,
+                        event instanceof Happened happened ? happened.withEvent(valueOf(happened.event())) : event);
+            } catch (Throwable e) {
+                Failure failure = failure(event, ApplicationExceptionPolicy.contain(e), logs);
+                return next.with(
+                        slice,
+                        id,
+                        record,
+                        lastGood(id, record).withPendingOf(failed, done).withFailure(failure));
+            }
+        }
+        return next;
+    }
+
+    private FailedEntityRecord lastGood(String id, @Nullable EntityRecord record) {
+        return record == null
+                ? FailedEntityRecord.of(id, null, EntityRecord.NO_TIMERS, 0)
+                : FailedEntityRecord.of(id, retained(record.form()), record.times(), record.sequenceNr());
+    }
+
+    private Failure failure(EntityEvent event, Throwable cause, boolean logs) {
+        String name = event instanceof Happened happened ? className(happened.event()) : "";
+        String error =
+                cause instanceof KryoSerializationException ? String.valueOf(cause.getMessage()) : cause.toString();
+        return report(new Failure(event.entityId(), name, error), cause, logs);
+    }
+
+    private Failure report(Failure failure, Throwable cause, boolean logs) {
+        if (!isIsolating) {
+            throw unavailable(failure, cause);
+        } else if (logs && loggedCount < MAX_LOGGED) {
+            loggedCount++;
+            LOG.error(
+                    "{}: {}. The entity is unavailable on this node and its events are retained; other entities continue. Deploy code that"
+                            + " can apply them: see UittoEntityFailed in docs/operate/runbook.md.",
+                    key.name(),
+                    failure.text(),
+                    cause);
+        }
+        return failure;
+    }
+
+    private IllegalStateException unavailable(Failure failure, @Nullable Throwable cause) {
+        return new IllegalStateException(key.name() + " " + failure.text(), cause);
+    }
+
+    private @Nullable EntityRecord find(EntityTable entities, String id) {
+        return entities.find(key.sliceOf(id), id);
+    }
+
+    private EntityEvent retained(EntityEvent event) {
+        return event instanceof Happened happened ? happened.withEvent(retained(happened.event())) : event;
+    }
+
+    /** Returns a state or an event in serialized form, if possible. */
+    private Object retained(Object value) {
+        try {
+            return value instanceof StoredValue
+                    ? value
+                    : StoredValue.of(value instanceof RestingValue serialized ? serialized : codec.rest(value));
+        } catch (KryoSerializationException e) {
+            return value;
+        }
+    }
+
+    private Object valueOf(Object retained) throws KryoSerializationException {
+        return retained instanceof StoredValue stored ? stored.value(codec) : retained;
+    }
+
+    private String className(Object retained) {
+        return retained instanceof StoredValue stored
+                ? stored.className(codec)
+                : retained.getClass().getName();
+    }
+
+    /** The record layout of {@link Happened} is the number of its components, the entity id, and the event with its class id. */
+    @Override
+    public Optional<Object> placeholder(String manifest, Input event, ClassShapes writtenAs) {
+        if (!manifest.equals(Integer.toString(EntitiesSerializer.HAPPENED)) || event.readVarInt(true) != 2) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(event.readString()).map(id -> new Happened(id, unread(event, writtenAs)));
+    }
+
+    /** Returns the rest of {@code event} as a {@link StoredValue}, inside its metadata if it has any. */
+    private static Object unread(Input event, ClassShapes writtenAs) {
+        int start = event.position();
+        if (event.readVarInt(true) - 1 == EntitiesSerializer.NUMBERED_EVENT) {
+            return NumberedEventSerializer.read(event, () -> StoredValue.ofRemaining(event, writtenAs));
+        }
+        event.setPosition(start);
+        return StoredValue.ofRemaining(event, writtenAs);
+    }
+
+    @Override
+    public boolean retainsEvents(Object state) {
+        return ((EntityTable) state).failedCount() > 0;
+    }
+
+    @Override
+    public FailedEntities in(Object state) {
+        EntityTable entities = (EntityTable) state;
+        if (entities.failedCount() == 0 && notActivated.isEmpty()) {
+            return FailedEntities.NONE;
+        }
+        notActivated
+                .keySet()
+                .removeIf(id -> find(entities, id) == null || find(entities, id) instanceof FailedEntityRecord);
+        List<Failure> named = new ArrayList<>();
+        for (String id : entities.failedIds(FailedEntities.MAX_NAMED)) {
+            if (find(entities, id) instanceof FailedEntityRecord failed) {
+                named.add(failed.failure());
+            }
+        }
+        notActivated.values().stream()
+                .limit(FailedEntities.MAX_NAMED - (long) named.size())
+                .forEach(named::add);
+        return new FailedEntities(entities.failedCount() + notActivated.size(), named);
+    }
+}

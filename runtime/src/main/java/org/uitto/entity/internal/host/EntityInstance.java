@@ -1,0 +1,99 @@
+package org.uitto.entity.internal.host;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.Deletable;
+import org.uitto.entity.ImportedState;
+import org.uitto.entity.internal.timers.NestedBehaviorTimers;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.PersistentBehavior;
+import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+
+/** The behavior instance of an active entity, created on activation. Not thread-safe. */
+public final class EntityInstance<Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(EntityInstance.class);
+
+    private final String id;
+    private final NestedBehaviorAdapter<Command, Object, Object> behavior;
+    private final @Nullable NestedBehaviorTimers<Command, Object> timers;
+    private final @Nullable Deletable<Object> deletable;
+    private final boolean handlesSignals;
+
+    /** The last leadership term for which the initial signals were delivered. */
+    private long signaledTerm;
+
+    @SuppressWarnings("unchecked") // It only receives its own events and states.
+    public EntityInstance(String id, ReplicatedBehavior<Command, ?, ?> own, MutableStateCopier guard) {
+        this.id = id;
+        this.behavior = new NestedBehaviorAdapter<>((ReplicatedBehavior<Command, Object, Object>) own, guard);
+        this.timers = behavior.timers().map(NestedBehaviorTimers::new).orElse(null);
+        this.handlesSignals = !behavior.signals().isEmpty();
+        this.deletable = own instanceof Deletable ? (Deletable<Object>) own : null;
+        behavior.endAt(this::isDeleted);
+    }
+
+    boolean hasId(String entityId) {
+        return id.equals(entityId);
+    }
+
+    public NestedBehaviorAdapter<Command, Object, Object> behavior() {
+        return behavior;
+    }
+
+    /** Returns the state after {@code event}, which may be an imported snapshot. */
+    public Object apply(Object state, NumberedEvent event) {
+        return event.event() instanceof ImportedState imported ? imported.state() : behavior.apply(state, event);
+    }
+
+    /** Returns null if the behavior never has timers. */
+    public @Nullable NestedBehaviorTimers<Command, Object> timers() {
+        return timers;
+    }
+
+    /** @param state may be null before the first event, if that is the behavior's empty state */
+    boolean isDeleted(@Nullable Object state) {
+        return state != null && deletable != null && deletable.isDeleted(state);
+    }
+
+    /**
+     * Returns the action that delivers {@code RecoveryCompleted} and {@code LeadershipGained}, once per term. Empty if
+     * they were delivered already or the behavior has no signal handler.
+     *
+     * <p>A {@link PersistentBehavior} receives them at once instead, because in Pekko they precede its first command.
+     *
+     * @param state the state at activation
+     * @param term the term of this node's leadership; 0 if it is not the leader
+     */
+    public Optional<Runnable> initialSignals(Object state, long term) {
+        if (!handlesSignals || term == 0 || signaledTerm == term) {
+            return Optional.empty();
+        } else if (behavior.isPersistentBehavior()) {
+            sendInitialSignals(state, term);
+            return Optional.empty();
+        }
+        return Optional.of(() -> sendInitialSignals(state, term));
+    }
+
+    private void sendInitialSignals(Object state, long term) {
+        if (signaledTerm != term) { // Several commands may have been in flight.
+            signaledTerm = term;
+            sendSignal(state, new ReplicaSignal.RecoveryCompleted());
+            sendSignal(state, new ReplicaSignal.LeadershipGained(term));
+        }
+    }
+
+    private void sendSignal(Object state, ReplicaSignal signal) {
+        try {
+            behavior.signal(state, signal);
+        } catch (Throwable e) {
+            LOG.error(
+                    "The handler of signal {} failed for entity {}", signal, id, ApplicationExceptionPolicy.contain(e));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package org.uitto.entity.internal.routing;
+
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.Recovery;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.uitto.Raft;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
+
+/**
+ * Persists the layout of an entity type in this node's journal. A restarted node can then start all groups at once,
+ * even if it is not a member of the first group and no member is reachable. A layout without splits is stored as its
+ * number of groups, which every release can read.
+ */
+public final class GroupCountStore extends AbstractPersistentActor {
+    private final String persistenceId;
+    private final Consumer<GroupLayout> whenRead;
+
+    /** A single group is never written, because the first group always runs. */
+    private GroupLayout written = GroupLayout.of(1);
+
+    private GroupCountStore(String persistenceId, Consumer<GroupLayout> whenRead) {
+        this.persistenceId = persistenceId;
+        this.whenRead = whenRead;
+    }
+
+    /**
+     * Recovers the stored layout of a type. Call once per actor system.
+     *
+     * @param whenRead receives the latest stored layout, if there is one
+     * @return stores a layout, unless it is stored already
+     */
+    public static Consumer<GroupLayout> start(
+            ActorSystem<?> system, EntityTypeKey<?> key, Consumer<GroupLayout> whenRead) {
+        var store = ((ExtendedActorSystem) Adapter.toClassic(system))
+                .systemActorOf(props(persistenceId(system, key), whenRead), "uitto-groups-of-" + key.group());
+        return layout -> store.tell(layout, org.apache.pekko.actor.ActorRef.noSender());
+    }
+
+    public static Props props(String persistenceId, Consumer<GroupLayout> whenRead) {
+        return Props.create(GroupCountStore.class, () -> new GroupCountStore(persistenceId, whenRead));
+    }
+
+    public static String persistenceId(ActorSystem<?> system, EntityTypeKey<?> key) {
+        return persistenceId(key, Raft.get(system).node().map(Object::toString).orElseThrow());
+    }
+
+    public static String persistenceId(EntityTypeKey<?> key, String node) {
+        return "uitto/" + key.group() + "/groups/" + node;
+    }
+
+    @Override
+    public String persistenceId() {
+        return persistenceId;
+    }
+
+    @Override
+    public String journalPluginId() {
+        // Called by the superclass's constructor, when no field of this class is set yet.
+        return getContext().getSystem().settings().config().getString("uitto.log.journal");
+    }
+
+    @Override
+    public String snapshotPluginId() {
+        return "pekko.persistence.no-snapshot-store";
+    }
+
+    @Override
+    public Recovery recovery() {
+        return Recovery.create(SnapshotSelectionCriteria.none());
+    }
+
+    @Override
+    public Receive createReceiveRecover() {
+        return receiveBuilder()
+                .match(Integer.class, count -> written = GroupLayout.of(count))
+                .match(GroupLayout.class, layout -> written = layout)
+                .match(RecoveryCompleted.class, completed -> {
+                    if (written.nextNumber() > 1) {
+                        whenRead.accept(written);
+                    }
+                })
+                .build();
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder().match(GroupLayout.class, this::write).build();
+    }
+
+    private void write(GroupLayout layout) {
+        boolean isFirst = written.nextNumber() == 1 && layout.nextNumber() > 1;
+        if (isFirst || layout.isAfter(written)) {
+            written = layout;
+            Object event = layout.splits().isEmpty() ? layout.initialGroups() : layout;
+            persist(event, done -> {});
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package org.uitto.entity.internal.split;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.uitto.entity.internal.storage.EntityTable;
+
+/** Passes the moved entities of one type from a parent's replica to the new group's replica on the same node. Thread-safe. */
+public final class Handovers {
+    /** By the number of the new group. An entry outlives restarts of both replicas. */
+    private final Map<Integer, CompletableFuture<EntityTable>> states = new HashMap<>();
+
+    /** The number of the new group that each parent offers a handover to. */
+    private final Map<Integer, Integer> offers = new HashMap<>();
+
+    /** Returns the initial state of a new group. It never completes if the parent has no replica here that has the state. */
+    public synchronized CompletionStage<EntityTable> initialStateOf(int group) {
+        return states.computeIfAbsent(group, number -> new CompletableFuture<>());
+    }
+
+    /** Forgets the initial state of a group whose split has ended. A parent that this node has left never releases it. */
+    public synchronized void forget(int group) {
+        states.remove(group);
+    }
+
+    /** Offers the handover in the committed state of a group, and forgets an earlier one that it has released. */
+    public synchronized void update(EntityTable parent) {
+        int number = parent.rangeOrAll().number();
+        EntityTable handover = parent.splitState().handover();
+        Integer group = handover == null ? null : handover.rangeOrAll().number();
+        Integer earlier = group == null ? offers.remove(number) : offers.put(number, group);
+        if (earlier != null && !earlier.equals(group)) {
+            states.remove(earlier);
+        }
+        if (handover != null) {
+            states.computeIfAbsent(group, unused -> new CompletableFuture<>()).complete(handover);
+        }
+    }
+}

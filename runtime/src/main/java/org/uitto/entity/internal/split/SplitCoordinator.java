@@ -1,0 +1,216 @@
+package org.uitto.entity.internal.split;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
+import org.uitto.entity.Split;
+import org.uitto.entity.Split.Phase;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.internal.admin.SplitChecks;
+import org.uitto.replicated.Consistency;
+import org.uitto.text.internal.Durations;
+
+/**
+ * Takes the pending split of an entity type through its phases, while this node leads the type's first group. Every
+ * step is idempotent; see {@code docs/internals/mechanisms/splitting.md}. Thread-safe.
+ */
+public final class SplitCoordinator {
+    /** The time that a new group has to bootstrap. */
+    static final Duration BOOTSTRAP_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(SplitCoordinator.class);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration MIN_DELAY = Duration.ofMillis(200);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(2);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    private final EntityNode node;
+    private final EntityTypeKey<?> key;
+
+    // The fields below are guarded by this object's lock.
+    private GroupLayout layout = GroupLayout.of(0);
+    private boolean isLeader;
+    private boolean isRunning;
+
+    /** The split in the phase that this node works on, and when it started to. */
+    private @Nullable Split current;
+
+    private SplitChecks.ReplicationTarget replicated = new SplitChecks.ReplicationTarget();
+    private long sinceNanos;
+    private long warnedAtNanos;
+
+    public SplitCoordinator(EntityNode node, EntityTypeKey<?> key) {
+        this.node = node;
+        this.key = key;
+    }
+
+    /** Receives the committed layout of this node's replica of the first group. */
+    public synchronized void onLayout(GroupLayout committed) {
+        layout = committed;
+        startIfDue();
+    }
+
+    public synchronized void onLeadership(boolean isNowLeader) {
+        isLeader = isNowLeader;
+        current = null;
+        startIfDue();
+    }
+
+    private void startIfDue() {
+        if (!isRunning && isLeader && layout.pending().isPresent()) {
+            isRunning = true;
+            node.schedule(Duration.ZERO, this::step);
+        }
+    }
+
+    private synchronized void step() {
+        Split split = layout.pending().orElse(null);
+        if (!isLeader || split == null) {
+            isRunning = false;
+            return;
+        } else if (!split.equals(current)) {
+            current = split;
+            replicated = new SplitChecks.ReplicationTarget();
+            sinceNanos = node.nanoTime();
+            warnedAtNanos = sinceNanos;
+        }
+        var unused = completedFuture(Duration.ofNanos(node.nanoTime() - sinceNanos))
+                .thenCompose(elapsed -> nextPhase(split, elapsed))
+                .thenCompose(next -> next.map(phase -> record(split.in(phase))).orElse(completedFuture(false)))
+                .whenComplete((hasAdvanced, failure) -> onStepEnded(split, failure));
+    }
+
+    /** Does the work of the split's phase, and returns the next phase once that is complete. */
+    private CompletionStage<Optional<Phase>> nextPhase(Split split, Duration elapsed) {
+        String parent = GroupLayout.nameOf(key, split.parent());
+        String group = GroupLayout.nameOf(key, split.number());
+        return switch (split.phase()) {
+            case PLANNED ->
+                hasCut(parent, split)
+                        .thenCompose(isCut -> isCut
+                                ? completedFuture(Optional.of(Phase.CUTTING))
+                                : checkBootstrap(parent, group, elapsed));
+            case CUTTING -> then(cut(parent, split), Phase.CUT);
+            // The cut is repeated, because a recovery of the parent may have lost it.
+            case CUT -> cut(parent, split).thenCompose(isCut -> checkSnapshots(parent, group));
+            case RELEASING -> then(release(parent, split), Phase.DONE);
+            case DONE, CANCELLED -> completedFuture(Optional.empty());
+        };
+    }
+
+    private CompletionStage<Optional<Phase>> checkBootstrap(String parent, String group, Duration elapsed) {
+        if (elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0) {
+            return completedFuture(Optional.of(Phase.CANCELLED));
+        }
+        CompletionStage<Boolean> isReady = node.checks().isReadyForCut(parent, group);
+        return then(
+                isReady.thenCombine(
+                        node.checks().votersBehind(key.group(), replicated),
+                        (ready, voters) -> ready && voters.isEmpty()),
+                Phase.CUTTING);
+    }
+
+    /** Fails with the reason while the handover is still needed. */
+    private CompletionStage<Optional<Phase>> checkSnapshots(String parent, String group) {
+        return node.checks()
+                .membersWithoutSnapshot(parent, group)
+                .thenCombine(node.checks().votersBehind(parent, replicated), (members, voters) -> {
+                    if (!members.isEmpty()) {
+                        throw new IllegalStateException("Its members " + members + " have no snapshot yet");
+                    } else if (!voters.isEmpty()) {
+                        throw new IllegalStateException(
+                                "The voters " + voters + " of " + parent + " have not stored the cut yet");
+                    }
+                    return Optional.of(Phase.RELEASING);
+                });
+    }
+
+    private CompletionStage<Boolean> cut(String parent, Split split) {
+        return node.ask(parent, replyTo -> new SplitCommand.MoveSlices<>(split, replyTo), REQUEST_TIMEOUT);
+    }
+
+    private CompletionStage<Boolean> release(String parent, Split split) {
+        return node.ask(parent, replyTo -> new SplitCommand.ReleaseSlices<>(split.number(), replyTo), REQUEST_TIMEOUT);
+    }
+
+    /** A parent has the cut of a planned split only if a recovery of the first group has lost the later phases. */
+    private CompletionStage<Boolean> hasCut(String parent, Split split) {
+        return node.<Integer>query(
+                        parent,
+                        Consistency.linearizable(),
+                        replyTo -> new SplitCommand.CountSlices<>(split.endSlice(), replyTo),
+                        REQUEST_TIMEOUT)
+                .thenApply(count -> false)
+                .exceptionallyCompose(
+                        failure -> EntityTypeRouter.isMoved(failure) ? completedFuture(true) : failedFuture(failure));
+    }
+
+    private static CompletionStage<Optional<Phase>> then(CompletionStage<Boolean> isComplete, Phase next) {
+        return isComplete.thenApply(complete -> complete ? Optional.of(next) : Optional.empty());
+    }
+
+    private CompletionStage<Boolean> record(Split next) {
+        return node.<GroupLayout>ask(
+                        key.group(), replyTo -> new SplitCommand.UpdateSplit<>(next, replyTo), REQUEST_TIMEOUT)
+                .thenApply(after -> {
+                    boolean isRecorded = after.splits().contains(next);
+                    if (isRecorded) {
+                        log(next);
+                    }
+                    return isRecorded;
+                });
+    }
+
+    private void log(Split split) {
+        String parent = GroupLayout.nameOf(key, split.parent());
+        String group = GroupLayout.nameOf(key, split.number());
+        if (split.phase() == Phase.CANCELLED) {
+            LOG.warn(
+                    "The split of {} was cancelled, because {} did not bootstrap on its voters within {}. Nothing has"
+                            + " moved. Check that these nodes and the voters of the first group are up and host entity type {}, then split again.",
+                    parent,
+                    group,
+                    Durations.format(BOOTSTRAP_TIMEOUT),
+                    key.name());
+        } else if (split.phase() == Phase.CUT) {
+            LOG.info(
+                    "Slices {} to {} have moved from {} to {}",
+                    split.firstSlice(),
+                    split.endSlice() - 1,
+                    parent,
+                    group);
+        }
+    }
+
+    private synchronized void onStepEnded(Split split, @Nullable Throwable failure) {
+        if (!layout.pending().equals(Optional.of(split))) {
+            node.schedule(Duration.ZERO, this::step);
+            return;
+        }
+        long nowNanos = node.nanoTime();
+        if (nowNanos - warnedAtNanos >= WARNING_INTERVAL.toNanos()) {
+            warnedAtNanos = nowNanos;
+            LOG.warn(
+                    "The split that creates {} has been in phase {} for {} s: {}. See docs/operate/runbook.md.",
+                    GroupLayout.nameOf(key, split.number()),
+                    split.phase(),
+                    Duration.ofNanos(nowNanos - sinceNanos).toSeconds(),
+                    failure == null
+                            ? "the parent's slices do not match the layout"
+                            : StageFailures.causeOf(failure).getMessage());
+        }
+        long delayNanos = Math.min(MAX_DELAY.toNanos(), Math.max(MIN_DELAY.toNanos(), (nowNanos - sinceNanos) / 10));
+        node.schedule(Duration.ofNanos(delayNanos), this::step);
+    }
+}

@@ -1,0 +1,142 @@
+package org.uitto.entity.internal.split;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.SlicesMoved;
+import org.uitto.entity.EntityEvent.SlicesReleased;
+import org.uitto.entity.EntityEvent.SplitUpdated;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Split;
+import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.storage.SplitState;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
+
+/** Handles the commands and events of splits in one group. */
+public final class SplitHandler {
+    private final EntityTypeKey<?> key;
+    private final EffectFactory<EntityEvent, EntityTable> effects;
+    private final BooleanSupplier hasThirdVersion;
+
+    public SplitHandler(
+            EntityTypeKey<?> key, EffectFactory<EntityEvent, EntityTable> effects, BooleanSupplier hasThirdVersion) {
+        this.key = key;
+        this.effects = effects;
+        this.hasThirdVersion = hasThirdVersion;
+    }
+
+    /** Refuses a query for a whole group, whose sender cannot know of a split, if there was one. */
+    public void requireUnsplit(EntityTable entities) {
+        SliceRange range = entities.range();
+        if (range != null && !range.isInitial()) {
+            throw range.moved(key);
+        }
+    }
+
+    /** Refuses a query for the number of groups if there are others than the initial ones. */
+    public void requireInitialLayout(EntityTable entities) {
+        if (entities.splitState().splits().stream().anyMatch(split -> split.phase() != Split.Phase.CANCELLED)) {
+            throw new SlicesMovedException(key.name() + " no longer has only its initial groups");
+        }
+    }
+
+    public Effect<EntityEvent, EntityTable> handle(EntityTable entities, SplitCommand<?> command) {
+        if (command instanceof SplitCommand.GetLayout<?> query) {
+            return effects.reply(query.replyTo(), entities.layout());
+        } else if (command instanceof SplitCommand.UpdateSplit<?> update) {
+            return onUpdate(entities, update);
+        } else if (command instanceof SplitCommand.MoveSlices<?> move) {
+            return onMove(entities, move);
+        } else if (command instanceof SplitCommand.ReleaseSlices<?> release) {
+            EntityTable handover = entities.splitState().handover();
+            return handover != null && handover.rangeOrAll().number() == release.group()
+                    ? effects.persist(new SlicesReleased(release.group())).thenReply(release.replyTo(), after -> true)
+                    : effects.reply(release.replyTo(), true);
+        } else if (command instanceof SplitCommand.EraseMoved<?> erase) {
+            return onEraseMoved(entities, erase);
+        } else if (command instanceof SplitCommand.CountSlices<?> count) {
+            return effects.reply(count.replyTo(), entities.count(ownedUpTo(entities, count.endSlice())));
+        }
+        SplitCommand.ListSlices<?> list = (SplitCommand.ListSlices<?>) command;
+        SliceRange part = ownedUpTo(entities, list.endSlice());
+        Optional<String> after = list.after();
+        int first = after.map(key::sliceOf).orElse(part.firstSlice());
+        return effects.reply(list.replyTo(), entities.page(first, part.endSlice(), after, list.limit()));
+    }
+
+    /** Returns the group's slices before {@code endSlice}. It owns more than these until it has committed a cut that the sender knows of. */
+    private SliceRange ownedUpTo(EntityTable entities, int endSlice) {
+        SliceRange range = entities.rangeOrAll();
+        if (endSlice > range.endSlice()) {
+            throw range.moved(key);
+        }
+        return range.endingAt(endSlice);
+    }
+
+    private Effect<EntityEvent, EntityTable> onUpdate(EntityTable entities, SplitCommand.UpdateSplit<?> update) {
+        requireThirdVersion(entities);
+        return entities.rangeOrAll().number() == 0 && entities.layout().accepts(update.split())
+                ? effects.persist(new SplitUpdated(update.split())).thenReply(update.replyTo(), EntityTable::layout)
+                : effects.reply(update.replyTo(), entities.layout());
+    }
+
+    private Effect<EntityEvent, EntityTable> onMove(EntityTable entities, SplitCommand.MoveSlices<?> move) {
+        requireThirdVersion(entities);
+        Split split = move.split();
+        SliceRange range = entities.rangeOrAll();
+        boolean isParent = range.number() == split.parent() && range.firstSlice() < split.firstSlice();
+        if (isParent
+                && range.endSlice() == split.endSlice()
+                && entities.splitState().handover() == null) {
+            return effects.persist(new SlicesMoved(split.number(), split.firstSlice(), split.endSlice()))
+                    .thenReply(move.replyTo(), after -> true);
+        }
+        return effects.reply(move.replyTo(), isParent && range.endSlice() <= split.firstSlice());
+    }
+
+    /** The handover stays unchanged, because replicas of the new group may still take their initial state from it. */
+    private Effect<EntityEvent, EntityTable> onEraseMoved(EntityTable entities, SplitCommand.EraseMoved<?> erase) {
+        String id = erase.entityId();
+        int slice = key.sliceOf(id);
+        if (entities.rangeOrAll().contains(slice)) {
+            throw new IllegalStateException("Entity \"" + id + "\" was not erased from group "
+                    + entities.rangeOrAll().groupOf(key) + ", which still owns it although the layout has moved it."
+                    + " Restore all groups of the entity type from one backup.");
+        }
+        EntityTable handover = entities.splitState().handover();
+        boolean isHeld = handover != null && handover.find(slice, id) != null;
+        return effects.persist(isHeld ? new EntityEvent.HandoverErased(id) : new EntityEvent.Erased(id))
+                .thenReply(erase.replyTo(), after -> true);
+    }
+
+    private void requireThirdVersion(EntityTable entities) {
+        if (!hasThirdVersion.getAsBoolean()) {
+            throw new IllegalStateException("A split needs protocol version 3 in group "
+                    + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
+        }
+    }
+
+    /** Applies a {@linkplain #isSplitEvent split event}. */
+    public static EntityTable apply(EntityTypeKey<?> key, EntityTable entities, EntityEvent event) {
+        SplitState state = entities.splitState();
+        if (event instanceof SplitUpdated updated) {
+            return entities.withSplitState(
+                    new SplitState(entities.layout().with(updated.split()).splits(), state.handover()));
+        } else if (event instanceof SlicesMoved cut) {
+            SliceRange range = entities.rangeOrAll();
+            EntityTable handover =
+                    entities.only(key, new SliceRange(cut.group(), range.groups(), cut.firstSlice(), cut.endSlice()));
+            return entities.only(key, range.endingAt(cut.firstSlice()))
+                    .withSplitState(new SplitState(state.splits(), handover));
+        }
+        return entities.withSplitState(new SplitState(state.splits(), null));
+    }
+
+    public static boolean isSplitEvent(EntityEvent event) {
+        return event instanceof SplitUpdated || event instanceof SlicesMoved || event instanceof SlicesReleased;
+    }
+}

@@ -1,0 +1,247 @@
+package org.uitto.entity.internal.storage;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Split;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoLimits;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.NumberedEvent;
+
+/**
+ * Serializes all entities of a group. Layout: the first slice and the number of slices (varints) and, unless these are
+ * all slices, the number of groups of the type (varint). Then, for each slice, its number of entities (varint) and,
+ * sorted by id, each id (string) and state with its class. The state of an entity with timers is wrapped in a
+ * {@link EntityRecordWithTimers}, and a failed entity is a {@link FailedEntityRecord}. If its last event has a sequence number, the class id of {@code NumberedEvent} and that number (varint) precede the state. Equal states have equal bytes, whether the
+ * entities are active or passivated. Until the number of groups is set, there are no slices.
+ *
+ * <p>If entities were imported, the total number of slices precedes the first slice, and the {@linkplain #writeImports
+ * import offsets} come last.
+ *
+ * <p>The state of a group that is involved in a split starts with {@link #SPLIT_MARKER} and its {@linkplain #writeSplit
+ * own header}.
+ */
+public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
+    // The Kryo ids that are also read without Kryo.
+    public static final int HAPPENED = 225;
+    public static final int TIMED_RECORD = 228;
+
+    /** Also marks the sequence number of an entity in a snapshot. */
+    public static final int NUMBERED_EVENT = 238;
+
+    private static final int MIN_BYTES_PER_ENTITY = 2;
+
+    /** Not a valid slice, so that a version without splits reports an error. */
+    private static final int SPLIT_MARKER = EntityTypeKey.SLICES + 1;
+
+    private final KryoLimits limits;
+    private final SplitSerializer splits;
+
+    public EntitiesSerializer(KryoLimits limits) {
+        this.limits = limits;
+        this.splits = new SplitSerializer(limits);
+    }
+
+    @Override
+    public void write(Kryo kryo, Output output, EntityTable entities) {
+        SliceRange range = entities.range();
+        if (range != null && !(range.isInitial() && entities.splitState().equals(SplitState.NONE))) {
+            writeSplit(kryo, output, entities, range);
+            return;
+        }
+        int first = range == null ? 0 : range.firstSlice();
+        int end = range == null ? 0 : range.endSlice();
+        boolean isImported = entities.imports().size() > 0;
+        if (isImported) {
+            output.writeVarInt(
+                    EntityTypeKey.SLICES,
+                    true); // Not a valid slice, so that a version without imports reports an error.
+        }
+        output.writeVarInt(first, true);
+        output.writeVarInt(end - first, true);
+        if (range != null && range.groups() > 1) {
+            output.writeVarInt(range.groups(), true);
+        }
+        writeRecords(kryo, output, entities, first, end);
+        if (isImported) {
+            writeImports(output, entities.imports(), first, end);
+        }
+    }
+
+    private void writeRecords(Kryo kryo, Output output, EntityTable entities, int first, int end) {
+        List<ClassShapes> schemas = new ArrayList<>();
+        for (int slice = first; slice < end; slice++) {
+            List<Map.Entry<String, EntityRecord>> records = entities.entitiesIn(slice);
+            limits.writeCount(output, records.size());
+            for (Map.Entry<String, EntityRecord> record : records) {
+                output.writeString(record.getKey());
+                if (record.getValue().sequenceNr() > 0) {
+                    kryo.writeClass(output, NumberedEvent.class);
+                    output.writeVarLong(record.getValue().sequenceNr(), true);
+                }
+                if (record.getValue() instanceof FailedEntityRecord failed) {
+                    failed.write(output, limits, schemas);
+                } else {
+                    record.getValue().write(kryo, output);
+                }
+            }
+        }
+    }
+
+    /**
+     * Writes the marker, the four components of the range and the number of splits (varints), the splits, the entities,
+     * the import offsets, whether there is a handover (1 byte), and the handover in the same format.
+     */
+    private void writeSplit(Kryo kryo, Output output, EntityTable entities, SliceRange range) {
+        output.writeVarInt(SPLIT_MARKER, true);
+        output.writeVarInt(range.number(), true);
+        output.writeVarInt(range.groups(), true);
+        output.writeVarInt(range.firstSlice(), true);
+        output.writeVarInt(range.endSlice(), true);
+        SplitState state = entities.splitState();
+        limits.writeCount(output, state.splits().size());
+        state.splits().forEach(split -> splits.write(kryo, output, split));
+        writeRecords(kryo, output, entities, range.firstSlice(), range.endSlice());
+        writeImports(output, entities.imports(), range.firstSlice(), range.endSlice());
+        output.writeBoolean(state.handover() != null);
+        if (state.handover() != null) {
+            write(kryo, output, state.handover());
+        }
+    }
+
+    /**
+     * Writes, for each slice, the number of entities (varint) and, sorted by id: the id (string), the source (string,
+     * or null if it equals the previous one), and the last sequence number times 2, plus 1 if the import is closed
+     * (varint).
+     */
+    private void writeImports(Output output, EntityMap<ImportOffset> imports, int first, int end) {
+        String source = null;
+        for (int slice = first; slice < end; slice++) {
+            List<Map.Entry<String, ImportOffset>> offsets = imports.slice(slice).sortedEntries();
+            limits.writeCount(output, offsets.size());
+            for (Map.Entry<String, ImportOffset> each : offsets) {
+                ImportOffset offset = each.getValue();
+                output.writeString(each.getKey());
+                output.writeString(offset.source().equals(source) ? null : offset.source());
+                output.writeVarLong(2 * offset.upTo() + (offset.isClosed() ? 1 : 0), true);
+                source = offset.source();
+            }
+        }
+    }
+
+    @Override
+    public EntityTable read(Kryo kryo, Input input, Class<? extends EntityTable> type) {
+        int first = input.readVarInt(true);
+        if (first == SPLIT_MARKER) {
+            return readSplit(kryo, input, true);
+        }
+        boolean isImported = first == EntityTypeKey.SLICES;
+        SliceRange range = readRange(input, isImported ? input.readVarInt(true) : first);
+        EntityTable entities = readRecords(kryo, input, range);
+        return isImported && range != null ? readImports(input, entities, range) : entities;
+    }
+
+    private EntityTable readSplit(Kryo kryo, Input input, boolean mayHaveHandover) {
+        SliceRange range = new SliceRange(
+                input.readVarInt(true), input.readVarInt(true), input.readVarInt(true), input.readVarInt(true));
+        if (range.number() < 0
+                || range.groups() < 1
+                || range.firstSlice() < 0
+                || range.firstSlice() >= range.endSlice()
+                || range.endSlice() > EntityTypeKey.SLICES) {
+            throw new KryoException("Cannot deserialize the stored entities: invalid range of " + range + ".");
+        }
+        List<Split> all = new ArrayList<>();
+        for (int left = limits.readCount(input, SplitSerializer.MIN_BYTES); left > 0; left--) {
+            all.add(splits.read(kryo, input, Split.class));
+        }
+        EntityTable entities = readImports(input, readRecords(kryo, input, range), range);
+        boolean hasHandover = input.readBoolean();
+        if (hasHandover && (!mayHaveHandover || input.readVarInt(true) != SPLIT_MARKER)) {
+            throw new KryoException("Cannot deserialize the stored entities: the handover of a split is corrupt.");
+        }
+        return entities.withSplitState(
+                new SplitState(List.copyOf(all), hasHandover ? readSplit(kryo, input, false) : null));
+    }
+
+    private EntityTable readRecords(Kryo kryo, Input input, @Nullable SliceRange range) {
+        EntityTable entities = EntityTable.none(KryoCodec.of(kryo), range);
+        List<ClassShapes> schemas = new ArrayList<>();
+        for (int slice = range == null ? 0 : range.firstSlice(); range != null && slice < range.endSlice(); slice++) {
+            int ids = limits.readCount(input, MIN_BYTES_PER_ENTITY);
+            for (int i = 0; i < ids; i++) {
+                String id = input.readString();
+                if (id == null) {
+                    throw new KryoException("Cannot deserialize the stored entities: an entity has no id.");
+                }
+                entities = entities.with(slice, id, entities.find(slice, id), readRecord(id, kryo, input, schemas));
+            }
+        }
+        return entities;
+    }
+
+    private EntityTable readImports(Input input, EntityTable entities, SliceRange range) {
+        EntityTable all = entities;
+        String source = "";
+        for (int slice = range.firstSlice(); slice < range.endSlice(); slice++) {
+            int ids = limits.readCount(input, MIN_BYTES_PER_ENTITY);
+            for (int i = 0; i < ids; i++) {
+                String id = input.readString();
+                String other = input.readString();
+                long number = input.readVarLong(true);
+                if (id == null) {
+                    throw new KryoException(
+                            "Cannot deserialize the progress of an entity import: an entity has no id.");
+                }
+                source = other == null ? source : other;
+                all = all.withImport(slice, id, new ImportOffset(source, number >>> 1, number % 2 != 0));
+            }
+        }
+        return all;
+    }
+
+    private static @Nullable SliceRange readRange(Input input, int first) {
+        int count = input.readVarInt(true);
+        if (first == 0 && count == 0) {
+            return null;
+        }
+        int groups = first == 0 && count == EntityTypeKey.SLICES ? 1 : input.readVarInt(true);
+        if (first >= 0 && first < EntityTypeKey.SLICES && groups > 0 && groups <= EntityTypeKey.SLICES) {
+            SliceRange range = SliceRange.of(first, groups);
+            if (range.firstSlice() == first && range.endSlice() == first + count) {
+                return range;
+            }
+        }
+        throw new KryoException(
+                "Invalid slice range: " + count + " slices starting at " + first + " match no group of a type with "
+                        + groups + " groups. If a newer version of Uitto wrote these entities, update this node.");
+    }
+
+    private EntityRecord readRecord(String id, Kryo kryo, Input input, List<ClassShapes> schemas) {
+        int classId = StoredValue.peekClassId(input);
+        long sequenceNr = 0;
+        if (classId == NUMBERED_EVENT) {
+            input.readVarInt(true);
+            sequenceNr = input.readVarLong(true);
+            classId = StoredValue.peekClassId(input);
+        }
+        if (classId == FailedEntityRecord.CLASS_ID) {
+            return FailedEntityRecord.read(id, sequenceNr, kryo, input, limits, schemas);
+        }
+        EntityRecord record = classId == TIMED_RECORD
+                ? (EntityRecord) kryo.readClassAndObject(input)
+                : new EntityRecord(StoredValue.readOrRetain(kryo, input));
+        return record.form() instanceof StoredValue unreadable
+                ? FailedEntityRecord.of(id, unreadable, record.times(), sequenceNr)
+                : EntityRecord.of(record.form(), record.times(), sequenceNr);
+    }
+}

@@ -1,0 +1,145 @@
+package org.uitto.entity.internal.storage;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityEvent.TimersSet;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
+
+/**
+ * The state of one entity between two events, as an object or in serialized form. Passivation replaces the object by
+ * its bytes, which affects only memory use. Written by the replica's thread, and also read by snapshot threads.
+ *
+ * <p>Activation leaves a serialized record unchanged, because the garbage collector must scan every old object that is
+ * updated to refer to a new one.
+ */
+public class EntityRecord {
+    /** The deadlines of an entity without timers. */
+    public static final long[] NO_TIMERS = {};
+
+    /** The state, or its {@link RestingValue serialized form}. */
+    private volatile Object form;
+
+    /** The sequence number of the last event; 0 if that has none. */
+    private final long sequenceNr;
+
+    public EntityRecord(Object form) {
+        this(form, 0);
+    }
+
+    /** @param form the state, or its {@link RestingValue serialized form} */
+    public EntityRecord(Object form, long sequenceNr) {
+        this.form = form;
+        this.sequenceNr = sequenceNr;
+    }
+
+    public static EntityRecord of(Object form, long[] times) {
+        return of(form, times, 0);
+    }
+
+    public static EntityRecord of(Object form, long[] times, long sequenceNr) {
+        return times.length == 0
+                ? new EntityRecord(form, sequenceNr)
+                : new EntityRecordWithTimers(form, times, sequenceNr);
+    }
+
+    /** Returns the event that sets the timer deadlines of an entity. */
+    public static TimersSet timersSet(String entityId, long[] times) {
+        return new TimersSet(entityId, Arrays.stream(times).boxed().toList());
+    }
+
+    public final long sequenceNr() {
+        return sequenceNr;
+    }
+
+    /** Returns a record with the same state, in the same form, and the given timer deadlines. */
+    public final EntityRecord withTimes(long[] times) {
+        return of(form, times, sequenceNr);
+    }
+
+    /** Returns the timer deadlines; see {@link TimersSet}. */
+    public long[] times() {
+        return NO_TIMERS;
+    }
+
+    /** Returns the state, or its serialized form. */
+    public final Object form() {
+        return form;
+    }
+
+    public final boolean isSerialized() {
+        return form instanceof RestingValue;
+    }
+
+    /** Returns the serialized state if the record is serialized and has no timers; otherwise null. */
+    final @Nullable RestingValue packableBytes() {
+        return form instanceof RestingValue serialized && times().length == 0 ? serialized : null;
+    }
+
+    /** Returns whether {@code other} is known to be the same, without deserializing either. */
+    public final boolean isSameAs(@Nullable EntityRecord other) {
+        if (this == other) {
+            return true;
+        }
+        RestingValue own = packableBytes();
+        RestingValue theirs = other == null ? null : other.packableBytes();
+        return own != null
+                && theirs != null
+                && other != null
+                && sequenceNr == other.sequenceNr
+                && own.hasBytesOf(theirs);
+    }
+
+    /** Returns the state, deserializing it if necessary. */
+    public final Object state(KryoCodec codec) throws KryoSerializationException {
+        return valueOf(form, codec);
+    }
+
+    /** Returns the length of the serialized state, serializing it if necessary. */
+    public final int lengthBytes(KryoCodec codec) throws KryoSerializationException {
+        return bytesOf(form, codec).lengthBytes();
+    }
+
+    /** Replaces the state by its serialized form. */
+    public final void passivate(KryoCodec codec) throws KryoSerializationException {
+        if (!isSerialized()) {
+            form = codec.rest(form);
+        }
+    }
+
+    /** Writes the state with its class. The bytes are the same for both forms. */
+    final void writeState(Kryo kryo, Output output) {
+        Object now = form;
+        if (now instanceof RestingValue serialized) {
+            serialized.write(kryo, output);
+        } else {
+            RestingValue.write(kryo, output, now);
+        }
+    }
+
+    /** Writes the whole record. */
+    public void write(Kryo kryo, Output output) {
+        writeState(kryo, output);
+    }
+
+    /** Returns whether the states are equal, by their bytes or by {@code equals}. */
+    final boolean hasStateOf(EntityRecord other, KryoCodec codec) {
+        try {
+            return bytesOf(form, codec).hasBytesOf(bytesOf(other.form, codec))
+                    || valueOf(form, codec).equals(valueOf(other.form, codec));
+        } catch (KryoSerializationException e) {
+            return false;
+        }
+    }
+
+    private static RestingValue bytesOf(Object form, KryoCodec codec) throws KryoSerializationException {
+        return form instanceof RestingValue serialized ? serialized : codec.rest(form);
+    }
+
+    private static Object valueOf(Object form, KryoCodec codec) throws KryoSerializationException {
+        return form instanceof RestingValue serialized ? codec.wake(serialized) : form;
+    }
+}

@@ -1,0 +1,118 @@
+package org.uitto.entity.internal.storage;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * Operations on a few small passivated entities that are packed, unordered, into one immutable byte array. This format
+ * is used only in memory, never in files.
+ *
+ * <p>Each entity consists of the id length (1 byte), the number that identifies its state's schemas (1), the state
+ * length (2), the sequence number (4), the id (one byte per character) and the state. An entity is addressed by its <em>offset</em> in the
+ * array.
+ */
+final class PassivatedEntityPacker {
+    static final byte[] EMPTY = {};
+
+    /** The largest value of one byte, which limits the id length, each id character and the schema number. */
+    static final int MAX_BYTE = 0xff;
+
+    private static final int HEADER_BYTES = 8;
+    private static final int SEQUENCE_NR_AT = 4;
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private PassivatedEntityPacker() {}
+
+    /** Returns whether an entity with this id can be packed. */
+    static boolean canPack(String id) {
+        if (id.length() > MAX_BYTE) {
+            return false;
+        }
+        for (int i = 0; i < id.length(); i++) {
+            if (id.charAt(i) > MAX_BYTE) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Allocates an array for one entity. The caller writes the state at {@link #stateAt}. */
+    static byte[] of(String id, int schemaNumber, int stateBytes, long sequenceNr) {
+        byte[] packed = new byte[HEADER_BYTES + id.length() + stateBytes];
+        packed[0] = (byte) id.length();
+        packed[1] = (byte) schemaNumber;
+        packed[2] = (byte) (stateBytes >>> Byte.SIZE);
+        packed[3] = (byte) stateBytes;
+        INTS.set(packed, SEQUENCE_NR_AT, Math.toIntExact(sequenceNr));
+        for (int i = 0; i < id.length(); i++) {
+            packed[HEADER_BYTES + i] = (byte) id.charAt(i);
+        }
+        return packed;
+    }
+
+    static String id(byte[] packed, int offset) {
+        return new String(packed, offset + HEADER_BYTES, packed[offset] & MAX_BYTE, ISO_8859_1);
+    }
+
+    static int schemaNumber(byte[] packed, int offset) {
+        return packed[offset + 1] & MAX_BYTE;
+    }
+
+    static long sequenceNr(byte[] packed, int offset) {
+        return (int) INTS.get(packed, offset + SEQUENCE_NR_AT);
+    }
+
+    static int stateAt(byte[] packed, int offset) {
+        return offset + HEADER_BYTES + (packed[offset] & MAX_BYTE);
+    }
+
+    /** Returns the offset of the next entity, or the array length after the last. */
+    static int next(byte[] packed, int offset) {
+        return stateAt(packed, offset)
+                + ((packed[offset + 2] & MAX_BYTE) << Byte.SIZE | (packed[offset + 3] & MAX_BYTE));
+    }
+
+    /** Returns the offset of the entity, or -1 if it is absent. */
+    static int offsetOf(byte[] packed, String id) {
+        for (int offset = 0; offset < packed.length; offset = next(packed, offset)) {
+            if (hasId(packed, offset, id)) {
+                return offset;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean hasId(byte[] packed, int offset, String id) {
+        if ((packed[offset] & MAX_BYTE) != id.length()) {
+            return false;
+        }
+        for (int i = id.length() - 1; i >= 0; i--) { // Backwards, because ids often share a prefix.
+            if ((packed[offset + HEADER_BYTES + i] & MAX_BYTE) != id.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns an array with only the entity at {@code offset}. */
+    static byte[] only(byte[] packed, int offset) {
+        return Arrays.copyOfRange(packed, offset, next(packed, offset));
+    }
+
+    /**
+     * Returns a copy in which the entities of {@code other} replace the one at {@code offset}, or are appended if that
+     * is negative.
+     */
+    static byte[] with(byte[] packed, int offset, byte[] other) {
+        int from = offset < 0 ? packed.length : offset;
+        int to = offset < 0 ? packed.length : next(packed, offset);
+        byte[] changed = Arrays.copyOf(packed, packed.length - (to - from) + other.length);
+        System.arraycopy(other, 0, changed, from, other.length);
+        System.arraycopy(packed, to, changed, from + other.length, packed.length - to);
+        return changed;
+    }
+}

@@ -77,7 +77,7 @@ class RecoveryTest {
                 .group();
     }
 
-    private void awaitStatus(ActorSystem<?> client, String node, Predicate<GroupStatus> wanted) throws Exception {
+    private void awaitStatus(ActorSystem<?> client, String node, Predicate<GroupStatus> wanted) {
         waitAtMost(TIMEOUT).alias("the status of " + node).until(() -> status(client, node), wanted);
     }
 

@@ -2,6 +2,7 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Recorder;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -101,13 +101,12 @@ class BackupProcessesTest {
      * {@code voters} voters.
      */
     private static void awaitSettled(ActorSystem<?> client, LocalCluster cluster, String node, int voters, long index) {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!statusIfUp(client, cluster, node)
-                .filter(status -> isSettled(status, voters, index))
-                .isPresent()) {
-            assertTrue(System.nanoTime() < untilNanos, () -> node + " does not settle" + cluster.lastOutput());
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(100))
+                .timeoutMessage(() -> node + " does not settle" + cluster.lastOutput())
+                .until(() -> statusIfUp(client, cluster, node)
+                        .filter(status -> isSettled(status, voters, index))
+                        .isPresent());
     }
 
     private static boolean isSettled(ReplicaStatus status, int voters, long index) {

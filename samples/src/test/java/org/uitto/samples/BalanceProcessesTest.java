@@ -1,6 +1,7 @@
 package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
@@ -63,9 +63,7 @@ class BalanceProcessesTest {
 
         void awaitMore(int count) {
             int target = nanos.size() + count;
-            while (nanos.size() < target) { // Bounded only by the test's timeout.
-                LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-            }
+            await().until(() -> nanos.size() >= target);
         }
     }
 
@@ -96,11 +94,10 @@ class BalanceProcessesTest {
 
     /** Waits until the node is up and knows all groups. It cannot receive replicas before that. */
     private static void awaitUp(LocalCluster cluster, String node) {
-        CommandRun preview = run(cluster, "balance", node + "=" + cluster.contact(node));
-        while (preview.exitCode() != 0 || !preview.err().isEmpty()) {
-            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-            preview = run(cluster, "balance", node + "=" + cluster.contact(node));
-        }
+        CommandRun preview = await().pollInterval(Duration.ofMillis(200))
+                .until(
+                        () -> run(cluster, "balance", node + "=" + cluster.contact(node)),
+                        run -> run.exitCode() == 0 && run.err().isEmpty());
         System.out.println(preview.out());
     }
 

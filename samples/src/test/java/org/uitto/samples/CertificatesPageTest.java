@@ -2,7 +2,7 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -120,26 +119,18 @@ class CertificatesPageTest {
         }
     }
 
-    private void awaitInLog(String node, String text) throws IOException {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!Files.readString(cluster.outputOf(node)).contains(text)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " never logged \"" + text + "\"\n" + cluster.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+    private void awaitInLog(String node, String text) {
+        waitAtMost(TIMEOUT)
+                .timeoutMessage(() -> "Node " + node + " never logged \"" + text + "\"\n" + cluster.lastOutput())
+                .until(() -> Files.readString(cluster.outputOf(node)).contains(text));
     }
 
     /** Waits until the output of {@code status} matches {@code expected}. */
-    private void awaitStatus(Predicate<String> expected) throws IOException {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        String output = "";
-        while (!expected.test(output)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Last output of status:\n" + output + cluster.lastOutput());
-            }
-            output = as("client", "status").out();
-        }
+    private void awaitStatus(Predicate<String> expected) {
+        waitAtMost(TIMEOUT)
+                .alias("the output of status")
+                .timeoutMessage(cluster::lastOutput)
+                .until(() -> as("client", "status").out(), expected);
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.net.URI;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -73,12 +73,10 @@ class EnvironmentProcessTest {
         return Files.readString(folder.resolve(command + ".out"));
     }
 
-    private void await(String command, Callable<Boolean> condition) throws Exception {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < untilNanos, outputOf(command));
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+    private void await(String command, Callable<Boolean> condition) {
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(100))
+                .untilAsserted(() -> assertTrue(condition.call(), outputOf(command)));
     }
 
     private boolean serves(HttpClient client, String path) throws InterruptedException {

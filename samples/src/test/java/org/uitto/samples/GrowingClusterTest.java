@@ -2,6 +2,8 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -147,9 +149,7 @@ class GrowingClusterTest {
             sender.interrupt();
             sender.join();
         }
-        while (inFlight.get() > 0) {
-            Thread.sleep(10);
-        }
+        await().until(() -> inFlight.get() <= 0);
         return millis.getIntervalHistogram();
     }
 
@@ -204,9 +204,7 @@ class GrowingClusterTest {
         StringBuilder balance = new StringBuilder("balance --yes");
         JOINING.forEach(cluster::start);
         for (String node : JOINING) {
-            while (groupCount(cluster, client, node) < 9) {
-                Thread.sleep(200);
-            }
+            await().pollInterval(Duration.ofMillis(200)).until(() -> groupCount(cluster, client, node) >= 9);
             balance.append(' ').append(node).append('=').append(cluster.contact(node));
         }
         runUntilDone(cluster, balance.toString());
@@ -222,14 +220,12 @@ class GrowingClusterTest {
         Map<String, Integer> held = entitiesByNode(cluster);
         assertEquals(9, held.size());
         held.values().forEach(count -> assertEquals(ACCOUNTS / 3.0, count, ACCOUNTS * 0.05, held::toString));
-        long startNanos = System.nanoTime();
         for (String node : held.keySet()) {
-            while (groupsWithState(cluster, client, node) != 3) { // A removed replica frees its state after a moment.
-                assertTrue(
-                        System.nanoTime() - startNanos < TIMEOUT.toNanos(),
-                        node + " has a state for other groups than its three");
-                Thread.sleep(200);
-            }
+            // A removed replica frees its state after a moment.
+            waitAtMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(200))
+                    .alias(node + " has a state only for its three groups")
+                    .until(() -> groupsWithState(cluster, client, node) == 3);
         }
         assertTrue(transferCount.sum() > 0);
         System.out.println(transferCount + " transfers; entities by node " + held + "; live heap of node a "

@@ -2,7 +2,7 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,20 +44,19 @@ class MembersProcessesTest {
     }
 
     private static String leader(LocalCluster cluster) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() - deadlineNanos < 0) {
-            Optional<String> leader = run(cluster, "status", "--json")
-                    .out()
-                    .lines()
-                    .map(MembersProcessesTest::json)
-                    .filter(replica -> replica.path("role").asText().equals("leader"))
-                    .map(replica -> replica.path("node").asText())
-                    .findFirst();
-            if (leader.isPresent()) {
-                return leader.get();
-            }
-        }
-        return fail("There is no leader.\n" + cluster.lastOutput());
+        return waitAtMost(TIMEOUT)
+                .alias("there is a leader")
+                .timeoutMessage(cluster::lastOutput)
+                .until(
+                        () -> run(cluster, "status", "--json")
+                                .out()
+                                .lines()
+                                .map(MembersProcessesTest::json)
+                                .filter(replica -> replica.path("role").asText().equals("leader"))
+                                .map(replica -> replica.path("node").asText())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     private static JsonNode json(String line) {
@@ -167,15 +165,9 @@ class MembersProcessesTest {
 
     /** Retries a read-only command until it succeeds. */
     private static CommandRun awaitSuccess(LocalCluster cluster, String... arguments) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        CommandRun run = run(cluster, arguments);
-        while (run.exitCode() != 0) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail(run + "\n" + cluster.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            run = run(cluster, arguments);
-        }
-        return run;
+        return waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(100))
+                .timeoutMessage(cluster::lastOutput)
+                .until(() -> run(cluster, arguments), run -> run.exitCode() == 0);
     }
 }

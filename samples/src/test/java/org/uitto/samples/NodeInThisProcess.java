@@ -1,6 +1,6 @@
 package org.uitto.samples;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
@@ -31,10 +31,7 @@ record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoC
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "uitto", settings);
         NodeInThisProcess node = new NodeInThisProcess(system, client);
         SampleActor.COUNTER.start(system);
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        for (CommandRun run = node.status(); run.exitCode() != 0; run = node.status()) {
-            assertTrue(System.nanoTime() < untilNanos, run::toString);
-        }
+        waitAtMost(TIMEOUT).until(node::status, run -> run.exitCode() == 0);
         return node;
     }
 

@@ -3,7 +3,7 @@ package org.uitto.samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,9 +18,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +55,7 @@ class OperationsTest {
     @BeforeEach
     void awaitHealthy() {
         cluster.startAll();
-        await(() -> run("status").exitCode() == 0);
+        awaitCluster().until(() -> run("status").exitCode() == 0);
     }
 
     private static CommandRun run(String... arguments) {
@@ -70,15 +69,7 @@ class OperationsTest {
      * leadership.
      */
     private static CommandRun runUntil(Predicate<CommandRun> expected, String... arguments) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        CommandRun run = run(arguments);
-        while (!expected.test(run)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Last result of " + List.of(arguments) + ": " + run + "\n" + cluster.lastOutput());
-            }
-            run = run(arguments);
-        }
-        return run;
+        return awaitCluster().alias(String.join(" ", arguments)).until(() -> run(arguments), expected);
     }
 
     private static boolean isDone(CommandRun run) {
@@ -89,14 +80,8 @@ class OperationsTest {
         return run.err().startsWith("Refused");
     }
 
-    private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Timed out waiting for the condition.\n" + cluster.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+    private static ConditionFactory awaitCluster() {
+        return waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).timeoutMessage(cluster::lastOutput);
     }
 
     private static List<JsonNode> json(String lines) {
@@ -116,7 +101,7 @@ class OperationsTest {
     /** Waits until all replicas agree on the leader and the term, and returns their statuses. */
     private static List<JsonNode> settled() {
         List<List<JsonNode>> seen = new ArrayList<>();
-        await(() -> {
+        awaitCluster().until(() -> {
             List<JsonNode> replicas = json(run("status", "--json").out());
             seen.add(replicas);
             return replicas.size() == 3
@@ -138,12 +123,12 @@ class OperationsTest {
     @Test
     void eachNodeReportsItsReadinessOverHttp() {
         for (String node : List.of("a", "b", "c")) {
-            await(() -> ready(node).equals("ready\n"));
+            awaitCluster().until(() -> ready(node).equals("ready\n"));
         }
         cluster.kill("b");
         cluster.kill("c");
 
-        await(() -> ready("a").equals("not ready\n"));
+        awaitCluster().until(() -> ready("a").equals("not ready\n"));
     }
 
     private static String ready(String node) {
@@ -328,7 +313,7 @@ class OperationsTest {
     void transfersLeadershipToTheNamedNode() {
         String target = leader().equals("a") ? "b" : "a";
 
-        await(() -> {
+        awaitCluster().until(() -> {
             run("transfer", "counter", target);
             return leader().equals(target); // On a busy machine the first attempt may time out.
         });
@@ -353,9 +338,10 @@ class OperationsTest {
         assertTrue(
                 run.out().matches("node b: (has a snapshot up to|nothing was applied since).* index \\d+\\.\\R"),
                 run.out());
-        await(() -> json(run("status", "--json").out()).stream()
-                .anyMatch(replica -> replica.path("node").asText().equals("b")
-                        && replica.path("snapshot_index").asLong() > 0));
+        awaitCluster()
+                .until(() -> json(run("status", "--json").out()).stream()
+                        .anyMatch(replica -> replica.path("node").asText().equals("b")
+                                && replica.path("snapshot_index").asLong() > 0));
     }
 
     @Tag("thorough")
@@ -375,13 +361,13 @@ class OperationsTest {
                         "--config",
                         cluster.clientConfig().toString()));
         watch.start();
-        await(() -> incarnationOfC(out) > 0);
+        awaitCluster().until(() -> incarnationOfC(out) > 0);
         long before = incarnationOfC(out);
 
         cluster.stopAndWait("c");
         cluster.start("c");
 
-        await(() -> incarnationOfC(out) > before);
+        awaitCluster().until(() -> incarnationOfC(out) > before);
         watch.interrupt();
         watch.join(TIMEOUT.toMillis());
         assertFalse(watch.isAlive());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -148,14 +149,12 @@ class OperatorCertificateTest {
     }
 
     private static RecoveryOutcome recover(ActorSystem<?> system) {
-        while (true) {
-            RecoveryPlan plan = joined(operations(system)
-                    .recovery()
-                    .plan(COUNTER.value(), List.of(new NodeId("b")), Duration.ofSeconds(1)));
-            if (plan.obstacle().isEmpty()) {
-                return joined(operations(system).recovery().carryOut(plan, TIMEOUT));
-            }
-        }
+        RecoveryPlan plan = await().until(
+                        () -> joined(operations(system)
+                                .recovery()
+                                .plan(COUNTER.value(), List.of(new NodeId("b")), Duration.ofSeconds(1))),
+                        proposed -> proposed.obstacle().isEmpty());
+        return joined(operations(system).recovery().carryOut(plan, TIMEOUT));
     }
 
     /** Sends a request without a login, as version 0.2 does. */

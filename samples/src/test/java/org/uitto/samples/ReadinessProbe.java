@@ -1,12 +1,11 @@
 package org.uitto.samples;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import org.uitto.laboratory.cluster.LocalCluster;
 
 /** Polls a node's {@code /ready} endpoint, as an orchestrator does. */
@@ -18,11 +17,10 @@ final class ReadinessProbe {
 
     /** Waits until {@code node} is ready. */
     static void await(LocalCluster cluster, String node) {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!isReady(cluster.pages(node) + "/ready")) {
-            assertTrue(System.nanoTime() < untilNanos, () -> node + " is not ready\n" + cluster.lastOutput());
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(100))
+                .timeoutMessage(() -> node + " is not ready\n" + cluster.lastOutput())
+                .until(() -> isReady(cluster.pages(node) + "/ready"));
     }
 
     private static boolean isReady(String url) {

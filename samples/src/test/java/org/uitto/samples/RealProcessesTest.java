@@ -2,7 +2,7 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -395,15 +395,15 @@ class RealProcessesTest {
     /** Waits until the output of {@code node} matches {@code pattern} from the start of a line. */
     private static void awaitOutput(LocalCluster cluster, String node, String pattern) throws IOException {
         Pattern expected = Pattern.compile("(?m)^(?:" + pattern + ")");
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        boolean runs = cluster.isRunning(node);
-        while (!expected.matcher(Files.readString(cluster.outputOf(node))).find()) {
-            if (System.nanoTime() - deadlineNanos > 0 || !runs) {
-                fail("Node " + node + " did not print: " + pattern + "\n" + cluster.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            runs = cluster.isRunning(
-                    node); // Checked before reading, so that the last output of an exited node is seen.
-        }
+
+        Supplier<String> failure = () -> "Node " + node + " did not print: " + pattern + "\n" + cluster.lastOutput();
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .timeoutMessage(failure)
+                .until(() -> !cluster.isRunning(node)
+                        || expected.matcher(Files.readString(cluster.outputOf(node)))
+                                .find());
+        // Read again, so that the last output of an exited node is seen.
+        assertTrue(expected.matcher(Files.readString(cluster.outputOf(node))).find(), failure);
     }
 }

@@ -3,6 +3,7 @@ package org.uitto.samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Files;
@@ -17,10 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -73,19 +72,23 @@ class RecoverProcessesTest {
             ActorSystem<Void> client =
                     ActorSystems.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 5 s")
                             .withFallback(ActorSystems.load(cluster.clientConfig())));
-            awaitTrue(() -> run(cluster, "status").exitCode() == 0, cluster);
-            awaitTrue(() -> run(cluster, "transfer", "kv", "b").exitCode() == 0, cluster);
+            waitAtMost(TIMEOUT)
+                    .timeoutMessage(cluster::lastOutput)
+                    .until(() -> run(cluster, "status").exitCode() == 0);
+            waitAtMost(TIMEOUT)
+                    .timeoutMessage(cluster::lastOutput)
+                    .until(() -> run(cluster, "transfer", "kv", "b").exitCode() == 0);
             AtomicInteger next = new AtomicInteger();
             AtomicBoolean isLost = new AtomicBoolean();
             Runnable writing = () -> write(client, next, acknowledged, isLost);
             List<Thread> writers = List.of(new Thread(writing), new Thread(writing));
             writers.forEach(Thread::start);
-            awaitTrue(() -> acknowledged.size() > 200, cluster);
+            waitAtMost(TIMEOUT).timeoutMessage(cluster::lastOutput).until(() -> acknowledged.size() > 200);
             // Cut off, not paused: a paused node would find all messages in its socket buffers and miss nothing.
             List.of("b", "c").forEach(node -> cluster.sendLine(node, InducedFaults.cut(cluster.contact("a"))));
-            awaitTrue(() -> lagOf("a", client, cluster) > 200, cluster);
+            waitAtMost(TIMEOUT).timeoutMessage(cluster::lastOutput).until(() -> lagOf("a", client, cluster) > 200);
             int before = acknowledged.size();
-            awaitTrue(() -> acknowledged.size() > before + 200, cluster);
+            waitAtMost(TIMEOUT).timeoutMessage(cluster::lastOutput).until(() -> acknowledged.size() > before + 200);
             isLost.set(true);
             cluster.kill("b");
             cluster.kill("c");
@@ -98,12 +101,13 @@ class RecoverProcessesTest {
             }
 
             List<CommandRun> previews = new ArrayList<>();
-            awaitTrue( // The survivor may be slow to reply at first.
-                    () -> {
-                        previews.add(run(cluster, "recover", "kv", "--lost", "b,c"));
-                        return previews.get(previews.size() - 1).exitCode() == 0;
-                    },
-                    cluster);
+            waitAtMost(TIMEOUT)
+                    .timeoutMessage(cluster::lastOutput)
+                    .until( // The survivor may be slow to reply at first.
+                            () -> {
+                                previews.add(run(cluster, "recover", "kv", "--lost", "b,c"));
+                                return previews.get(previews.size() - 1).exitCode() == 0;
+                            });
             CommandRun preview = previews.get(previews.size() - 1);
             Instant last = WRITTEN.matcher(
                             preview.out()) // The preview has a time for the committed entries and one for the rest of
@@ -169,14 +173,6 @@ class RecoverProcessesTest {
             } catch (RuntimeException e) {
                 isRunning = !isLost.get();
             }
-        }
-    }
-
-    private static void awaitTrue(BooleanSupplier condition, LocalCluster cluster) throws InterruptedException {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < untilNanos, cluster::lastOutput);
-            TimeUnit.MILLISECONDS.sleep(20);
         }
     }
 }

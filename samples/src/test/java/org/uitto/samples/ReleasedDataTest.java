@@ -2,6 +2,7 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -77,7 +77,9 @@ class ReleasedDataTest {
 
             assertEquals("21931\n", out(cluster, 0, "counter", "add", "1"));
             for (String group : List.of("counter", "kv")) {
-                await(cluster, () -> run(cluster, "transfer", group, "a").exitCode() == 0);
+                waitAtMost(Duration.ofMinutes(2))
+                        .timeoutMessage(cluster::lastOutput)
+                        .until(() -> run(cluster, "transfer", group, "a").exitCode() == 0);
             }
             awaitNewAddresses(cluster);
             cluster.stopAndWait("a");
@@ -87,17 +89,10 @@ class ReleasedDataTest {
     }
 
     private static void awaitNewAddresses(LocalCluster cluster) {
-        await(cluster, () -> {
+        waitAtMost(Duration.ofMinutes(2)).timeoutMessage(cluster::lastOutput).until(() -> {
             String members = run(cluster, "members", "list").out();
             return cluster.nodes().stream().allMatch(node -> members.contains(cluster.contact(node)));
         });
-    }
-
-    private static void await(LocalCluster cluster, BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, cluster::lastOutput);
-        }
     }
 
     /** Replaces the cluster's data and settings with the archived ones, adjusting only ports and folders. */

@@ -1,11 +1,10 @@
 package org.uitto.samples;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -83,13 +82,10 @@ final class SteadyLoad implements AutoCloseable, ClosedLoopLoadGenerator.Listene
     /** Waits for 200 more acknowledgements. */
     void awaitProgress() {
         long target = acknowledged() + 200;
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (acknowledged() < target) {
-            assertTrue(
-                    System.nanoTime() - deadlineNanos < 0,
-                    () -> "the client makes no progress; last failure: " + lastFailure() + "\n" + cluster.lastOutput());
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .timeoutMessage(() ->
+                        "the client makes no progress; last failure: " + lastFailure() + "\n" + cluster.lastOutput())
+                .until(() -> acknowledged() >= target);
     }
 
     /** Stops sending and waits for the outstanding replies. */
@@ -99,20 +95,16 @@ final class SteadyLoad implements AutoCloseable, ClosedLoopLoadGenerator.Listene
 
     /** Reads the counter, retrying until there is a leader. */
     long sum() {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try {
-                return AskPattern.<Counter.Command, Counter.Value>ask(
-                                counter, Counter.Get::new, TIMEOUT, system.scheduler())
-                        .toCompletableFuture()
-                        .join()
-                        .value();
-            } catch (CompletionException e) {
-                assertTrue(
-                        e.getCause() instanceof ReplicationException && System.nanoTime() - deadlineNanos < 0,
-                        () -> e.getCause() + "\n" + cluster.lastOutput());
-            }
-        }
+        return waitAtMost(TIMEOUT)
+                .timeoutMessage(cluster::lastOutput)
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof ReplicationException)
+                .until(
+                        () -> AskPattern.<Counter.Command, Counter.Value>ask(
+                                        counter, Counter.Get::new, TIMEOUT, system.scheduler())
+                                .toCompletableFuture()
+                                .join()
+                                .value(),
+                        sum -> true);
     }
 
     /** Returns a one-line summary. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.PoisonPill;
 import org.junit.jupiter.api.Tag;
@@ -103,12 +102,11 @@ class TlsTest {
     }
 
     /** Waits until node a logs why it rejected a connection. */
-    private static void awaitLogged(LocalCluster cluster, String reason) throws IOException {
-        long untilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!isLogged(cluster, reason)) {
-            assertTrue(System.nanoTime() - untilNanos < 0, () -> reason + cluster.lastOutput());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-        }
+    private static void awaitLogged(LocalCluster cluster, String reason) {
+        waitAtMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(50))
+                .timeoutMessage(() -> reason + cluster.lastOutput())
+                .until(() -> isLogged(cluster, reason));
     }
 
     private static boolean isLogged(LocalCluster cluster, String reason) throws IOException {

@@ -3,7 +3,7 @@ package org.uitto.samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,24 +85,26 @@ class UnauthenticatedPeerTest {
         return run.out().strip();
     }
 
-    private static void awaitLogged(String node, String pattern) throws IOException {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!Files.readString(cluster.outputOf(node)).matches("(?s).*" + pattern + ".*")) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " did not log " + pattern + "\n" + cluster.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+    private static void awaitLogged(String node, String pattern) {
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .timeoutMessage(() -> "Node " + node + " did not log " + pattern + "\n" + cluster.lastOutput())
+                .until(() -> Files.readString(cluster.outputOf(node)).matches("(?s).*" + pattern + ".*"));
     }
 
     /** Resends the message: one sent to a just restarted node may be lost with the old connection. */
     private void stopActors(String node, String path) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (cluster.isRunning(node)) {
-            foreign.tell(cluster.contact(node), path, PoisonPill.getInstance());
-            assertTrue(System.nanoTime() - deadlineNanos < 0, "The node is still running.\n" + cluster.lastOutput());
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .alias(node + " exits")
+                .timeoutMessage(cluster::lastOutput)
+                .until(() -> {
+                    if (!cluster.isRunning(node)) {
+                        return true;
+                    }
+                    foreign.tell(cluster.contact(node), path, PoisonPill.getInstance());
+                    return false;
+                });
     }
 
     @ParameterizedTest

@@ -2,7 +2,7 @@ package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -39,16 +38,11 @@ class UpgradeProcessesTest {
     }
 
     private static CommandRun runUntil(LocalCluster cluster, Predicate<CommandRun> expected, String... command) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        CommandRun run = run(cluster, command);
-        while (!expected.test(run)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Last result of " + List.of(command) + ": " + run + "\n" + cluster.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-            run = run(cluster, command);
-        }
-        return run;
+        return waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(200))
+                .alias(String.join(" ", command))
+                .timeoutMessage(cluster::lastOutput)
+                .until(() -> run(cluster, command), expected);
     }
 
     private static void awaitHealthy(LocalCluster cluster) {
@@ -72,13 +66,10 @@ class UpgradeProcessesTest {
     }
 
     private static void awaitExit(LocalCluster cluster, String node) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (cluster.isRunning(node)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " has not exited.\n" + cluster.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .alias(node + " exits")
+                .timeoutMessage(cluster::lastOutput)
+                .until(() -> !cluster.isRunning(node));
     }
 
     private static void runFrom(LocalCluster cluster, String node, String classPath) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -93,9 +93,8 @@ class UserInputTest {
                     kv(cluster, "get", VALUE).err().strip());
 
             checkRefusals(cluster);
-            while (!isLogged(cluster, "The value of key \"" + SHOWN_KEY + "\" would have")) {
-                LockSupport.parkNanos(50_000_000); // The leader logs the commands that its handler rejected.
-            }
+            // The leader logs the commands that its handler rejected.
+            await().until(() -> isLogged(cluster, "The value of key \"" + SHOWN_KEY + "\" would have"));
             for (String node : LocalCluster.NODES) {
                 List<String> lines = Files.readAllLines(cluster.outputOf(node));
                 assertTrue(lines.stream().noneMatch(line -> line.startsWith(FORGED) || line.contains("\u001b")));

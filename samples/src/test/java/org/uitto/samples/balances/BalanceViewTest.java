@@ -1,8 +1,8 @@
 package org.uitto.samples.balances;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,8 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -70,14 +68,6 @@ class BalanceViewTest {
         return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static void await(BooleanSupplier condition, LocalCluster cluster) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, cluster::lastOutput);
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
-    }
-
     @Test
     void appliesEachEventOnceDespiteCrashes() throws Exception {
         Optional<Path> programs = PostgresqlServer.programs();
@@ -120,13 +110,19 @@ class BalanceViewTest {
                 load.start(16);
                 for (int i = 0; i < KILLS; i++) {
                     long before = completed.sum();
-                    await(() -> completed.sum() > before + TRANSFERS_BETWEEN, cluster);
+                    waitAtMost(TIMEOUT)
+                            .pollInterval(Duration.ofMillis(50))
+                            .timeoutMessage(cluster::lastOutput)
+                            .until(() -> completed.sum() > before + TRANSFERS_BETWEEN);
                     String leader = leader(client, cluster);
                     cluster.kill(leader);
                     projecting.destroyForcibly().waitFor();
                     projecting = ProjectingProcess.start(cluster.clientConfig(), url, folder.resolve("projecting"));
                     long since = completed.sum();
-                    await(() -> completed.sum() > since + TRANSFERS_BETWEEN, cluster);
+                    waitAtMost(TIMEOUT)
+                            .pollInterval(Duration.ofMillis(50))
+                            .timeoutMessage(cluster::lastOutput)
+                            .until(() -> completed.sum() > since + TRANSFERS_BETWEEN);
                     cluster.start(leader);
                 }
                 load.stop().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -142,7 +138,10 @@ class BalanceViewTest {
                     assertEquals(state.balance(), account.getValue().balance());
                 }
                 long count = expected.values().stream().mapToLong(Row::events).sum();
-                await(() -> sum(view(server)) >= count, cluster);
+                waitAtMost(TIMEOUT)
+                        .pollInterval(Duration.ofMillis(50))
+                        .timeoutMessage(cluster::lastOutput)
+                        .until(() -> sum(view(server)) >= count);
                 assertEquals(expected, view(server), this::projectionOutput);
                 System.out.println("Events in the view: " + count);
             } finally {

@@ -1,6 +1,7 @@
 package org.uitto.samples.chat;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -110,19 +111,17 @@ class HostileBrowserTest {
     }
 
     private ChatClient join() {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (true) {
-            try {
-                ChatClient client = ChatClient.connect(address(), address().url());
-                client.send("{\"t\":\"hello\",\"name\":\"Lempi\"}");
-                client.awaitThat("a leader of the lobby", message -> hasLeader(message));
-                return client;
-            } catch (RuntimeException e) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw e;
-                }
-            }
-        }
+        return waitAtMost(Duration.ofMinutes(2))
+                .ignoreExceptionsInstanceOf(RuntimeException.class)
+                .until(
+                        () -> {
+                            ChatClient client =
+                                    ChatClient.connect(address(), address().url());
+                            client.send("{\"t\":\"hello\",\"name\":\"Lempi\"}");
+                            client.awaitThat("a leader of the lobby", message -> hasLeader(message));
+                            return client;
+                        },
+                        client -> true);
     }
 
     private static boolean hasLeader(JsonNode message) {

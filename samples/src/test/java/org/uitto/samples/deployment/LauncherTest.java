@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -157,9 +157,8 @@ class LauncherTest {
         environment.put("AWAIT", "*/node-*.cache");
 
         String first = start();
-        while (folder.resolve("my cache").toFile().list().length > 1) { // The training run removes its directory.
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        // The training run removes its directory.
+        await().until(() -> folder.resolve("my cache").toFile().list().length <= 1);
 
         assertNotEquals(first, start());
         List<String> trainings = Files.readAllLines(folder.resolve("trainings"));

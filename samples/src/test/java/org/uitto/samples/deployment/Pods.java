@@ -1,7 +1,7 @@
 package org.uitto.samples.deployment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.File;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
@@ -165,11 +164,10 @@ final class Pods implements AutoCloseable {
         String path = manifest.container().at("/readinessProbe/httpGet/path").asText();
         int port = manifest.container().at("/ports/1/containerPort").asInt();
         URI probe = URI.create("http://" + hosts.hostOf(at(pod).host()) + ":" + port + path);
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!isReady(probe)) {
-            assertTrue(System.nanoTime() < untilNanos, () -> pod + " is not ready" + allOutput());
-            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-        }
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(200))
+                .timeoutMessage(() -> pod + " is not ready" + allOutput())
+                .until(() -> isReady(probe));
     }
 
     private static boolean isReady(URI probe) throws InterruptedException {

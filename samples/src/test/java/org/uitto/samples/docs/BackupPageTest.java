@@ -2,12 +2,12 @@ package org.uitto.samples.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -27,15 +27,11 @@ class BackupPageTest {
     private Path folder = Path.of("");
 
     private static CommandResult await(Checkout checkout, String command, Predicate<CommandResult> isExpected) {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        CommandResult result = checkout.run(command);
-        while (!isExpected.test(result)) {
-            CommandResult last = result;
-            assertTrue(System.nanoTime() < untilNanos, () -> command + ": " + last + checkout.lastOutput());
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            result = checkout.run(command);
-        }
-        return result;
+        return waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(100))
+                .alias(command)
+                .timeoutMessage(checkout::lastOutput)
+                .until(() -> checkout.run(command), isExpected);
     }
 
     private static void startAll(Checkout checkout) {

@@ -1,5 +1,7 @@
 package org.uitto.samples.docs;
 
+import static org.uitto.internal.testing.Waiting.await;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,13 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -76,9 +76,7 @@ final class Checkout implements AutoCloseable {
         start("java -XX:ArchiveClassesAtExit=" + ARCHIVE
                 + " -jar samples/target/uitto-samples.jar node --config config/node-a.conf");
         Process node = Objects.requireNonNull(nodes.get("a"));
-        while (!logOf("a").contains("ready at ") && node.isAlive()) {
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+        await().until(() -> logOf("a").contains("ready at ") || !node.isAlive());
         stop("a");
         run("rm -r data");
     }

@@ -2,18 +2,18 @@ package org.uitto.samples.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
@@ -26,7 +26,7 @@ import org.uitto.tools.server.LoopbackPorts;
 /** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its three nodes run. */
 @Timeout(300)
 class GettingStartedTest {
-    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     private Path folder = Path.of("");
@@ -43,18 +43,19 @@ class GettingStartedTest {
             }
 
             TreeSet<String> printed = new TreeSet<>();
-            long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
-            while (printed.size() < 3) {
-                assertTrue(System.nanoTime() - deadlineNanos < 0, "the nodes printed " + printed);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-                for (String node : ports.keySet()) {
-                    Files.readString(output(node))
-                            .lines()
-                            .filter(line ->
-                                    line.startsWith("The balance is ") || line.contains("Nothing was deposited"))
-                            .forEach(printed::add);
-                }
-            }
+            waitAtMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .timeoutMessage(() -> "the nodes printed " + printed)
+                    .until(() -> {
+                        for (String node : ports.keySet()) {
+                            Files.readString(output(node))
+                                    .lines()
+                                    .filter(line -> line.startsWith("The balance is ")
+                                            || line.contains("Nothing was deposited"))
+                                    .forEach(printed::add);
+                        }
+                        return printed.size() >= 3;
+                    });
             assertEquals("[The balance is 100, The balance is 200, The balance is 300]", printed.toString());
         } finally {
             for (Process node : nodes) {

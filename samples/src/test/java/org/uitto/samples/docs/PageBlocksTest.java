@@ -3,6 +3,7 @@ package org.uitto.samples.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,13 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -180,19 +180,13 @@ class PageBlocksTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Timed out waiting for the condition." + checkout.lastOutput());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+    private static ConditionFactory awaitCluster() {
+        return waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).timeoutMessage(checkout::lastOutput);
     }
 
     private static void awaitLoggedBy(String node, Block block) {
         Pattern pattern = DocumentedCommand.pattern(block.text());
-        await(() -> pattern.matcher(checkout.logOf(node)).find());
+        awaitCluster().until(() -> pattern.matcher(checkout.logOf(node)).find());
     }
 
     private static CommandResult uitto(String command) {
@@ -201,7 +195,7 @@ class PageBlocksTest {
 
     private static void startEach(Block block) {
         block.text().lines().forEach(checkout::start);
-        await(() -> uitto("status").exitCode() == 0);
+        awaitCluster().until(() -> uitto("status").exitCode() == 0);
     }
 
     private static void startNode(String node) {
@@ -216,13 +210,13 @@ class PageBlocksTest {
         checkout.start(commands.get(0).command().replace(" &", ""));
         startNode("c");
         run(commands.get(1), 0);
-        await(() -> uitto("status").exitCode() == 0);
+        awaitCluster().until(() -> uitto("status").exitCode() == 0);
     }
 
     private static void loseB() {
-        await(() -> uitto("members remove counter e").exitCode() == 0);
+        awaitCluster().until(() -> uitto("members remove counter e").exitCode() == 0);
         checkout.kill("b");
-        await(() -> uitto("status --timeout 2").text().contains("127.0.0.1:7352 does not respond"));
+        awaitCluster().until(() -> uitto("status --timeout 2").text().contains("127.0.0.1:7352 does not respond"));
     }
 
     private static void logLikeThis(Block pattern) {
@@ -240,7 +234,7 @@ class PageBlocksTest {
     }
 
     private static void awaitHealthy() {
-        await(() -> uitto("status").exitCode() == 0);
+        awaitCluster().until(() -> uitto("status").exitCode() == 0);
     }
 
     private static void stopAll() {
@@ -269,7 +263,7 @@ class PageBlocksTest {
         Stream.of("a", "b", "c").forEach(node -> checkout.append("config/node-" + node + ".conf", line.text()));
         Stream.of("a", "b", "c").forEach(PageBlocksTest::startNode);
         Stream.of("a", "b", "c")
-                .forEach(node -> await(() -> checkout.logOf(node).contains("node " + node + ": ready")));
+                .forEach(node -> awaitCluster().until(() -> checkout.logOf(node).contains("node " + node + ": ready")));
     }
 
     private static void giveTheClientACertificate(Block line) {
@@ -282,7 +276,7 @@ class PageBlocksTest {
         checkout.run("rm -r data/a; mv a-of-old data/a");
         startNode("a");
         String fromC = words.text().replace("node b at 127.0.0.1:7352", "node c at 127.0.0.1:7353");
-        await(() -> {
+        awaitCluster().until(() -> {
             CommandResult status = uitto("status");
             return status.exitCode() == 1
                     && (status.text().contains(words.text()) || status.text().contains(fromC));

@@ -1,6 +1,7 @@
 package org.uitto.samples.docs;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -76,17 +76,11 @@ class TutorialByMavenTest {
                 terminals.add(terminal);
                 nodes.add(maven.start(project, terminal, lines.get(1) + "\n" + node));
             }
-            long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-            while (terminals.stream()
-                    .noneMatch(terminal -> MavenSandbox.read(terminal).contains("The balance is 300"))) {
-                assertTrue(
-                        System.nanoTime() - deadlineNanos < 0,
-                        () -> terminals.stream()
-                                .map(MavenSandbox::read)
-                                .toList()
-                                .toString());
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-            }
+            waitAtMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .until(
+                            () -> terminals.stream().map(MavenSandbox::read).toList(),
+                            outputs -> outputs.stream().anyMatch(output -> output.contains("The balance is 300")));
         } finally {
             for (Process node : nodes) {
                 node.descendants().forEach(ProcessHandle::destroyForcibly);

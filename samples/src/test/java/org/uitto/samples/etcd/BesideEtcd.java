@@ -1,6 +1,7 @@
 package org.uitto.samples.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.google.common.io.MoreFiles;
 import io.etcd.jetcd.ByteSequence;
@@ -85,9 +86,7 @@ final class BesideEtcd {
             for (int i = 0; i < inFlight; i++) {
                 next(latencies, running, endNanos);
             }
-            while (running.get() > 0) {
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
+            await().until(() -> running.get() <= 0);
             Histogram nanos = latencies.getIntervalHistogram();
             return new Window(nanos.getTotalCount() / seconds, nanos);
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.etcd.jetcd.ByteSequence;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -142,14 +144,13 @@ class ClientTlsTest {
         String output = new String(openssl.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, openssl.waitFor(), output);
 
-        while (!members(certificates.ofClient())
-                .sslSession()
-                .orElseThrow()
-                .getPeerPrincipal()
-                .getName()
-                .equals("CN=renewed")) {
-            Thread.sleep(100);
-        }
+        await().pollInterval(Duration.ofMillis(100))
+                .until(() -> members(certificates.ofClient())
+                        .sslSession()
+                        .orElseThrow()
+                        .getPeerPrincipal()
+                        .getName()
+                        .equals("CN=renewed"));
 
         assertEquals(expiryOfServerCertificate(), expiryMetric());
     }
@@ -165,18 +166,17 @@ class ClientTlsTest {
     private long expiryMetric() throws IOException, InterruptedException {
         HttpRequest scrape =
                 HttpRequest.newBuilder(URI.create("http://" + web + "/metrics")).build();
-        while (true) {
-            try {
-                String metrics = HttpClient.newHttpClient()
-                        .send(scrape, HttpResponse.BodyHandlers.ofString())
-                        .body();
-                Matcher sample = EXPIRY.matcher(metrics);
-                assertTrue(sample.find(), metrics);
-                return (long) Double.parseDouble(sample.group(1));
-            } catch (ConnectException e) {
-                Thread.sleep(50); // The node may be ready before its web server listens.
-            }
-        }
+        // The node may be ready before its web server listens.
+        String metrics = await().pollInterval(Duration.ofMillis(50))
+                .ignoreException(ConnectException.class)
+                .until(
+                        () -> HttpClient.newHttpClient()
+                                .send(scrape, HttpResponse.BodyHandlers.ofString())
+                                .body(),
+                        body -> true);
+        Matcher sample = EXPIRY.matcher(metrics);
+        assertTrue(sample.find(), metrics);
+        return (long) Double.parseDouble(sample.group(1));
     }
 
     private HttpResponse<String> members(SSLContext context) throws IOException, InterruptedException {

@@ -1,12 +1,13 @@
 package org.uitto.samples.etcd;
 
+import static org.uitto.internal.testing.Waiting.await;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.uitto.tools.server.LoopbackPorts;
 
@@ -33,11 +34,9 @@ final class DebianEtcd implements AutoCloseable {
         String peer = "http://127.0.0.1:" + LoopbackPorts.one();
         Process process = launch("default", folder, client, peer, "default=" + peer);
         DebianEtcd etcd = new DebianEtcd(process, client);
-        while (!listens(port)) {
-            if (!process.isAlive()) {
-                throw new IOException("etcd has exited: " + Files.readString(folder.resolve("default.log")));
-            }
-            process.waitFor(50, TimeUnit.MILLISECONDS);
+        await().until(() -> listens(port) || !process.isAlive());
+        if (!process.isAlive()) {
+            throw new IOException("etcd has exited: " + Files.readString(folder.resolve("default.log")));
         }
         return etcd;
     }

@@ -1,5 +1,7 @@
 package org.uitto.samples.etcd;
 
+import static org.uitto.internal.testing.Waiting.waitAtMost;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -17,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import org.uitto.laboratory.cluster.ClientCertificates;
 import org.uitto.tools.server.LoopbackPorts;
 
@@ -74,13 +78,15 @@ final class Kubernetes implements AutoCloseable {
 
     /** Waits until kube-apiserver is ready and has created the default namespace. */
     void awaitReady() throws IOException, InterruptedException {
-        long startNanos = System.nanoTime();
-        while (status("GET", "/readyz", "") != 200 || status("GET", "/api/v1/namespaces/default", "") != 200) {
-            if (!processes.get(0).isAlive() || System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
-                throw new IOException(
-                        "kube-apiserver is not ready: " + Files.readString(folder.resolve("kube-apiserver.log")));
-            }
-            Thread.sleep(250);
+        try {
+            waitAtMost(START_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(250))
+                    .failFast(() -> !processes.get(0).isAlive())
+                    .until(() -> status("GET", "/readyz", "") == 200
+                            && status("GET", "/api/v1/namespaces/default", "") == 200);
+        } catch (ConditionTimeoutException | TerminalFailureException e) {
+            throw new IOException(
+                    "kube-apiserver is not ready: " + Files.readString(folder.resolve("kube-apiserver.log")), e);
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.await;
 import static org.uitto.samples.etcd.Kubernetes.CONFIG_MAPS;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,11 +13,11 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -60,19 +61,19 @@ class KubernetesTest {
             kubernetes.awaitReady();
             kubernetes.startControllerManager();
             assertEquals(201, kubernetes.status("POST", DEPLOYMENTS, DEPLOYMENT));
-            await(() -> podCount(kubernetes) == 3);
+            await().pollInterval(Duration.ofMillis(100)).until(() -> podCount(kubernetes) == 3);
             String before =
                     kubernetes.get(CONFIG_MAPS).at("/metadata/resourceVersion").asText();
             List<Future<Boolean>> writers = Stream.generate(() -> threads.submit(() -> write(kubernetes)))
                     .limit(WRITERS)
                     .toList();
-            await(() -> acknowledged.size() >= OBJECTS_PER_PHASE);
+            await().pollInterval(Duration.ofMillis(100)).until(() -> acknowledged.size() >= OBJECTS_PER_PHASE);
 
             String leader = nodes.leader();
             nodes.kill(leader);
 
             int atKill = acknowledged.size();
-            await(() -> acknowledged.size() >= atKill + OBJECTS_PER_PHASE);
+            await().pollInterval(Duration.ofMillis(100)).until(() -> acknowledged.size() >= atKill + OBJECTS_PER_PHASE);
             isWriting.set(false);
             for (Future<Boolean> writer : writers) {
                 writer.get();
@@ -83,8 +84,10 @@ class KubernetesTest {
                 }
             }
             assertEachIsAddedOnce(kubernetes, before);
-            await(() -> kubernetes.status("PATCH", DEPLOYMENTS + "/web", "{\"spec\":{\"replicas\":10}}") == 200);
-            await(() -> podCount(kubernetes) == 10);
+            await().pollInterval(Duration.ofMillis(100))
+                    .until(() ->
+                            kubernetes.status("PATCH", DEPLOYMENTS + "/web", "{\"spec\":{\"replicas\":10}}") == 200);
+            await().pollInterval(Duration.ofMillis(100)).until(() -> podCount(kubernetes) == 10);
             assertListsComeFromTheWatchCache(kubernetes);
             assertStreamsAList(kubernetes);
             assertTrue(kubernetes.allAreRunning());
@@ -169,12 +172,5 @@ class KubernetesTest {
 
     private static int podCount(Kubernetes kubernetes) throws Exception {
         return kubernetes.get("/api/v1/namespaces/default/pods").path("items").size();
-    }
-
-    /** The test's timeout ends the wait. */
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            Thread.sleep(100);
-        }
     }
 }

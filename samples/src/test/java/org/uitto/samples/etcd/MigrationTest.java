@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.io.IOException;
 import java.net.URI;
@@ -114,10 +115,9 @@ class MigrationTest {
                 .header("Authorization", token)
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> response;
-        do {
-            response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        } while (response.statusCode() == 503);
+        HttpResponse<String> response = await().until(
+                        () -> HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()),
+                        reply -> reply.statusCode() != 503);
         assertEquals(200, response.statusCode(), response.body());
         return response.body();
     }

@@ -1,8 +1,9 @@
 package org.uitto.samples.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,10 +102,8 @@ class MirrorTest {
 
     private static void awaitSame(Client source, Client copy, Process mirror, Path log) throws Exception {
         Map<String, String> expected = all(source);
-        while (!all(copy).equals(expected)) {
-            assertTrue(mirror.isAlive(), () -> "The mirror has exited: " + text(log));
-            mirror.waitFor(20, TimeUnit.MILLISECONDS);
-        }
+        await().until(() -> all(copy).equals(expected) || !mirror.isAlive());
+        assertEquals(expected, all(copy), () -> "The mirror has exited: " + text(log));
     }
 
     private static String text(Path log) {

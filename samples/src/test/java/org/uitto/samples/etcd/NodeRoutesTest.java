@@ -2,6 +2,7 @@ package org.uitto.samples.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -12,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,9 +32,7 @@ class NodeRoutesTest {
         EmbeddedEtcd etcd =
                 EmbeddedEtcd.start(settings.withFallback(EmbeddedEtcd.single(folder)), EmbeddedEtcd.LOOPBACK, 0);
         try (etcd) {
-            while (!isReady()) {
-                Thread.sleep(50);
-            }
+            await().pollInterval(Duration.ofMillis(50)).until(this::isReady);
 
             assertEquals("200 live\n", get("/live"));
             assertTrue(get("/cluster/").startsWith("200 "));

@@ -3,6 +3,7 @@ package org.uitto.samples.etcd;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,12 +71,10 @@ class PatroniTest {
         await(node, () -> node.hasRole("primary") && acceptsWrites(node));
     }
 
-    private static void await(Patroni node, Callable<Boolean> condition) throws Exception {
-        long startNanos = System.nanoTime();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - startNanos < TimeUnit.MINUTES.toNanos(3), node.output());
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+    private static void await(Patroni node, Callable<Boolean> condition) {
+        waitAtMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofMillis(100))
+                .untilAsserted(() -> assertTrue(condition.call(), node.output()));
     }
 
     private static boolean acceptsWrites(Patroni node) {

@@ -1,5 +1,7 @@
 package org.uitto.samples.journals;
 
+import static org.uitto.internal.testing.Waiting.waitAtMost;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import org.uitto.samples.docs.Block;
 import org.uitto.tools.server.LoopbackPorts;
 
@@ -165,16 +168,16 @@ public final class PostgresqlServer implements AutoCloseable {
     }
 
     private boolean isReady() {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (process.isAlive() && System.nanoTime() - deadlineNanos < 0) {
-            try {
-                connect(ADMINISTRATOR, "postgres").close();
-                return true;
-            } catch (SQLException e) {
-                LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            }
+        try {
+            waitAtMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .failFast(() -> !process.isAlive())
+                    .ignoreExceptionsInstanceOf(SQLException.class)
+                    .untilAsserted(() -> connect(ADMINISTRATOR, "postgres").close());
+            return true;
+        } catch (ConditionTimeoutException | TerminalFailureException e) {
+            return false;
         }
-        return false;
     }
 
     /** Returns the server's {@code host:port}. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,8 +22,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,7 +71,8 @@ class ApplicationsTest {
     void startNodes(@TempDir Path empty) {
         folder = empty;
         LocalCluster.NODES.stream().filter(node -> !cluster.isRunning(node)).forEach(cluster::start);
-        LocalCluster.NODES.forEach(node -> await(() -> isServing(node), cluster::lastOutput));
+        LocalCluster.NODES.forEach(
+                node -> waitAtMost(TIMEOUT).timeoutMessage(cluster::lastOutput).until(() -> isServing(node)));
     }
 
     @AfterEach
@@ -84,14 +84,6 @@ class ApplicationsTest {
     @AfterAll
     void stop() {
         cluster.close();
-    }
-
-    private static void await(BooleanSupplier condition, Supplier<String> diagnosis) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, diagnosis);
-            LockSupport.parkNanos(20_000_000);
-        }
     }
 
     private Jedis client(String node) {
@@ -166,16 +158,22 @@ class ApplicationsTest {
     private void processesAllJobs(String interpreter, String program) throws Exception {
         start(interpreter, program, "worker");
         Process producer = start(interpreter, program, "producer");
-        await(() -> lines("done").size() >= STEPS, this::output);
+        waitAtMost(TIMEOUT)
+                .timeoutMessage(this::output)
+                .until(() -> lines("done").size() >= STEPS);
 
         cluster.kill(leader());
         Files.createFile(folder.resolve("killed"));
         int before = lines("acknowledged").size();
-        await(() -> lines("acknowledged").size() > before + STEPS, this::output);
+        waitAtMost(TIMEOUT)
+                .timeoutMessage(this::output)
+                .until(() -> lines("acknowledged").size() > before + STEPS);
         Files.createFile(folder.resolve("stop"));
 
         assertEquals(0, producer.waitFor(), this::output);
-        await(() -> lostJobs().isEmpty(), () -> "Lost jobs: " + lostJobs() + "\n" + output());
+        waitAtMost(TIMEOUT)
+                .timeoutMessage(() -> "Lost jobs: " + lostJobs() + "\n" + output())
+                .until(() -> lostJobs().isEmpty());
     }
 
     private Process start(String interpreter, String program, String role) throws Exception {
@@ -229,11 +227,11 @@ class ApplicationsTest {
                     }
                 }));
             }
-            await(() -> acquisitions.get() >= STEPS, acquisitions::toString);
+            waitAtMost(TIMEOUT).timeoutMessage(acquisitions::toString).until(() -> acquisitions.get() >= STEPS);
 
             cluster.kill(leader());
             int before = acquisitions.get();
-            await(() -> acquisitions.get() > before + STEPS, acquisitions::toString);
+            waitAtMost(TIMEOUT).timeoutMessage(acquisitions::toString).until(() -> acquisitions.get() > before + STEPS);
             isStopped.set(true);
 
             for (Future<?> contender : contenders) {
@@ -314,7 +312,7 @@ class ApplicationsTest {
 
         for (int i = 0; i < followers.size(); i++) {
             String node = followers.get(i);
-            await(() -> isServing(node), cluster::lastOutput);
+            waitAtMost(TIMEOUT).timeoutMessage(cluster::lastOutput).until(() -> isServing(node));
             try (Jedis client = client(node)) {
                 assertEquals(2L + i, client.evalsha(digest, 1, "count"));
             }

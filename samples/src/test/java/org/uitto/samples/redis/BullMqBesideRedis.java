@@ -1,16 +1,17 @@
 package org.uitto.samples.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.cluster.SmallMachineOptions;
@@ -58,9 +59,7 @@ final class BullMqBesideRedis {
 
     /** Returns the jobs per second. */
     private static double turn(int port, String seconds) throws Exception {
-        while (!isServing(port)) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        await().pollInterval(Duration.ofMillis(100)).until(() -> isServing(port));
         Path program = Path.of(Objects.requireNonNull(BullMqBesideRedis.class.getResource("bullmq-load.js"))
                 .toURI());
         Process load = new ProcessBuilder("node", program.toString(), Integer.toString(port), seconds)

@@ -3,6 +3,7 @@ package org.uitto.samples.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SetArgs;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -76,21 +76,24 @@ class RedisClusterTest {
      * group.
      */
     private String awaitLeader(String node) {
-        while (true) {
-            try (Jedis client = new Jedis(addressOf(node))) {
-                client.dbSize();
-                String leader = client.clusterNodes()
-                        .lines()
-                        .filter(line -> line.contains("master"))
-                        .findFirst()
-                        .orElseThrow();
-                return LocalCluster.NODES.stream()
-                        .filter(each -> leader.contains(cluster.redis(each)))
-                        .findFirst()
-                        .orElseThrow();
-            } catch (JedisException e) {
-                LockSupport.parkNanos(100_000_000); // The node has not started yet.
-            }
+        // The node may not have started yet.
+        return await().pollInterval(Duration.ofMillis(100))
+                .ignoreExceptionsInstanceOf(JedisException.class)
+                .until(() -> leaderKnownTo(node), leader -> true);
+    }
+
+    private String leaderKnownTo(String node) {
+        try (Jedis client = new Jedis(addressOf(node))) {
+            client.dbSize();
+            String leader = client.clusterNodes()
+                    .lines()
+                    .filter(line -> line.contains("master"))
+                    .findFirst()
+                    .orElseThrow();
+            return LocalCluster.NODES.stream()
+                    .filter(each -> leader.contains(cluster.redis(each)))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
@@ -155,9 +158,8 @@ class RedisClusterTest {
                 RedisClusterClient client = client()) {
             CompletableFuture<List<String>> job =
                     CompletableFuture.supplyAsync(() -> worker.blpop(0, "jobs"), task -> new Thread(task).start());
-            while (LocalCluster.NODES.stream().noneMatch(this::hasBlockedClient)) {
-                LockSupport.parkNanos(50_000_000);
-            }
+            await().pollInterval(Duration.ofMillis(50))
+                    .until(() -> LocalCluster.NODES.stream().anyMatch(this::hasBlockedClient));
 
             Raft.get(operator)
                     .operations()

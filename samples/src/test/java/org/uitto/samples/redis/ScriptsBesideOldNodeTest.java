@@ -2,9 +2,11 @@ package org.uitto.samples.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,23 +47,26 @@ class ScriptsBesideOldNodeTest {
             cluster.start("c");
 
             // INFO describes the node's own replica.
-            while (!retry(cluster, "c", client -> client.info("keyspace")).contains("keys=2")) {
-                LockSupport.parkNanos(100_000_000);
-            }
+            await().pollInterval(Duration.ofMillis(100))
+                    .until(() -> retry(cluster, "c", client -> client.info("keyspace"))
+                            .contains("keys=2"));
             assertEquals(written, retry(cluster, "c", client -> client.get("random")));
             assertTrue(cluster.isRunning("c"), cluster::lastOutput);
         }
     }
 
     private static <T> T retry(LocalCluster cluster, String node, Function<Jedis, T> request) {
-        long deadline = System.nanoTime() + 200_000_000_000L;
-        while (true) {
-            try (Jedis client = new Jedis(HostAndPort.from(cluster.redis(node)))) {
-                return request.apply(client);
-            } catch (JedisException e) { // The node has not started, or there is no leader yet.
-                assertTrue(System.nanoTime() - deadline < 0, () -> e + "\n" + cluster.lastOutput());
-                LockSupport.parkNanos(100_000_000);
-            }
-        }
+        // The node may not have started, or there is no leader yet.
+        return waitAtMost(Duration.ofSeconds(200))
+                .pollInterval(Duration.ofMillis(100))
+                .timeoutMessage(cluster::lastOutput)
+                .ignoreExceptionsInstanceOf(JedisException.class)
+                .until(
+                        () -> {
+                            try (Jedis client = new Jedis(HostAndPort.from(cluster.redis(node)))) {
+                                return request.apply(client);
+                            }
+                        },
+                        reply -> true);
     }
 }

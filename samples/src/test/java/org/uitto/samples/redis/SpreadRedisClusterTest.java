@@ -1,10 +1,11 @@
 package org.uitto.samples.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,9 +30,8 @@ class SpreadRedisClusterTest extends RedisClusterTest {
         try (RedisClusterClient client = client()) {
             keys.forEach(key -> client.set(key, "value"));
         }
-        while (!LocalCluster.NODES.stream().allMatch(this::leadsOnlyItsOwnGroup)) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        await().pollInterval(Duration.ofMillis(100))
+                .until(() -> LocalCluster.NODES.stream().allMatch(this::leadsOnlyItsOwnGroup));
 
         List<String> found = new ArrayList<>();
         for (String node : LocalCluster.NODES) {

@@ -3,6 +3,7 @@ package org.uitto.samples.seats;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -145,9 +145,7 @@ class ReadingTest {
             assertEquals(200, statusOf(ready.resolve("/live")));
 
             Raft.get(system).start(ReplicatedActor.of("counter", Counter::new));
-            while (statusOf(ready) != 200) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-            }
+            await().until(() -> statusOf(ready) == 200);
         } finally {
             server.stop(0);
         }

@@ -1,5 +1,7 @@
 package org.uitto.samples.shop;
 
+import static org.uitto.internal.testing.Waiting.waitAtMost;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
@@ -178,21 +182,19 @@ final class ShopCluster implements AutoCloseable {
     void awaitView(Map<String, Long> expected) throws Exception {
         try {
             await("the view is exact", () -> PopularityTable.top(database).equals(expected));
-        } catch (AssertionError e) {
+        } catch (ConditionTimeoutException | TerminalFailureException e) {
             throw new AssertionError("Expected " + expected + ", but the view has " + PopularityTable.top(database), e);
         }
     }
 
-    private void await(String description, Callable<Boolean> condition) throws Exception {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.call()) {
-            if (System.nanoTime() - deadlineNanos > 0
-                    || !processes.values().stream().allMatch(Process::isAlive)) {
-                throw new AssertionError(
-                        "A node exited or the time ran out before " + description + ":\n" + String.join("\n", output));
-            }
-            Thread.sleep(10);
-        }
+    private void await(String description, Callable<Boolean> condition) {
+        waitAtMost(TIMEOUT)
+                .alias(description)
+                .timeoutMessage(() -> String.join("\n", output))
+                .failFastWithReason(
+                        () -> "A node exited before " + description + ":\n" + String.join("\n", output),
+                        () -> !processes.values().stream().allMatch(Process::isAlive))
+                .until(condition);
     }
 
     @Override

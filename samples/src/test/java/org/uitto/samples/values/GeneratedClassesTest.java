@@ -2,6 +2,7 @@ package org.uitto.samples.values;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -230,9 +230,11 @@ final class GeneratedClassesTest {
     }
 
     private void changeLeader(GeneratedCase target) {
-        await(() -> leaderOf(target).isPresent());
+        waitAtMost(TIMEOUT)
+                .alias("the leader changes")
+                .until(() -> leaderOf(target).isPresent());
         Optional<NodeId> before = leaderOf(target);
-        await(() -> {
+        waitAtMost(TIMEOUT).alias("the leader changes").until(() -> {
             var outcome = operations()
                     .transferLeadership(groupOf(target), Optional.empty(), TIMEOUT)
                     .toCompletableFuture()
@@ -248,13 +250,6 @@ final class GeneratedClassesTest {
                 .join()
                 .group()
                 .leader();
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadlineNanos, "The leader did not change in time");
-        }
     }
 
     private Operations operations() {

@@ -3,6 +3,7 @@ package org.uitto.tools.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -19,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,6 +36,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.management.javadsl.PekkoManagement;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -119,14 +119,6 @@ class MetricsPageTest {
         NODES.forEach(ActorSystems::stop);
     }
 
-    private static void await(BooleanSupplier condition, String what) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, what);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-        }
-    }
-
     private static Map<String, Set<String>> documented() throws IOException {
         Map<String, Set<String>> all = new TreeMap<>();
         for (Matcher row = ROW.matcher(Files.readString(Path.of("..", PAGE))); row.find(); ) {
@@ -176,7 +168,7 @@ class MetricsPageTest {
         assertEquals(Set.of("cluster", "node", "service"), documented.remove(SERVICE_CERTIFICATE));
         assertEquals(Set.of("cluster", "node", "group", "entity", "event"), documented.remove(FAILED_ENTITY));
 
-        await(() -> served().keySet().containsAll(documented.keySet()), "all of " + documented.keySet());
+        await("all of " + documented.keySet()).until(() -> served().keySet().containsAll(documented.keySet()));
 
         assertEquals(documented, served());
     }
@@ -233,10 +225,9 @@ class MetricsPageTest {
                 .toCompletableFuture()
                 .join();
 
-        await(
-                () -> answer(address, "127.0.0.1")
-                        .contains("uitto_group_role{cluster=\"metrics-test\",group=\"counter\",node=\"a\"}"),
-                "the group's meters");
+        await("the group's meters")
+                .until(() -> answer(address, "127.0.0.1")
+                        .contains("uitto_group_role{cluster=\"metrics-test\",group=\"counter\",node=\"a\"}"));
         String first = answer(address, "127.0.0.1");
         assertTrue(first.contains("jvm_memory_used_bytes{area=\"heap\""), first);
         assertTrue(answer(address, "localhost").startsWith("HTTP/1.1 200"));
@@ -265,8 +256,8 @@ class MetricsPageTest {
                 .join()
                 .toString();
 
-        await(() -> statusOf(own + "/ready") == 200, own + "/ready");
-        await(() -> statusOf(own + "/alive") == 200, own + "/alive");
+        await(own + "/ready").until(() -> statusOf(own + "/ready") == 200);
+        await(own + "/alive").until(() -> statusOf(own + "/alive") == 200);
     }
 
     /** The example in the documentation. */
@@ -277,16 +268,21 @@ class MetricsPageTest {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         UittoMetrics metrics = UittoMetrics.bind(system, registry);
 
-        await(
-                () -> registry.scrape()
-                        .contains("uitto_group_role{cluster=\"metrics-test\",group=\"counter\",node=\"a\"}"),
-                "the group's meters");
+        await("the group's meters")
+                .until(() -> registry.scrape()
+                        .contains("uitto_group_role{cluster=\"metrics-test\",group=\"counter\",node=\"a\"}"));
         for (String bound : List.of("2.5E-5", "30.0")) {
             String bucket =
                     "uitto_journal_fsync_seconds_bucket{cluster=\"metrics-test\",node=\"a\",le=\"" + bound + "\"}";
-            await(() -> registry.scrape().contains(bucket), bucket);
+            await(bucket).until(() -> registry.scrape().contains(bucket));
         }
         metrics.close();
-        await(() -> !registry.scrape().contains("uitto_"), "they are removed");
+        await("they are removed").until(() -> !registry.scrape().contains("uitto_"));
+    }
+
+    private static ConditionFactory await(String what) {
+        return waitAtMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(50))
+                .alias(what);
     }
 }

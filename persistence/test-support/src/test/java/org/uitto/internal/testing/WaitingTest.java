@@ -7,6 +7,7 @@ import static org.uitto.internal.testing.Waiting.await;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 import org.junit.jupiter.api.Test;
@@ -41,5 +42,22 @@ class WaitingTest {
                 .toString();
 
         assertTrue(message.contains("follower") && message.contains("output of the nodes"), message);
+    }
+
+    @Test
+    void aTimeoutReportsTheIgnoredException() {
+        IllegalStateException ignored = new IllegalStateException("no leader");
+        Callable<Integer> failing = () -> {
+            throw ignored;
+        };
+
+        assertEquals(
+                ignored,
+                assertThrows(
+                                ConditionTimeoutException.class,
+                                () -> waitAtMost(Duration.ofSeconds(1))
+                                        .ignoreExceptions()
+                                        .until(failing, value -> true))
+                        .getCause());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -185,9 +186,8 @@ class JetcdTest {
     private void awaitKeys(String prefix, int count) throws Exception {
         GetOption counted =
                 GetOption.builder().isPrefix(true).withCountOnly(true).build();
-        while (client.getKVClient().get(bytes(prefix), counted).get().getCount() != count) {
-            Thread.onSpinWait();
-        }
+        await().until(() ->
+                client.getKVClient().get(bytes(prefix), counted).get().getCount() == count);
     }
 
     @Test

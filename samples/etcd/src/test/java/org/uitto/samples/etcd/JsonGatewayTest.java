@@ -3,6 +3,7 @@ package org.uitto.samples.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -162,13 +163,9 @@ class JsonGatewayTest {
         assertTrue(held.contains("\"key\":\"ZG9vci"), held);
 
         Socket second = ask("/v3/lock/lock", lock);
-        while (!answer("/v3/kv/range", waiting).contains("\"count\":\"2\"")) {
-            Thread.sleep(10);
-        }
+        await().until(() -> answer("/v3/kv/range", waiting).contains("\"count\":\"2\""));
         second.close();
 
-        while (!answer("/v3/kv/range", waiting).contains("\"count\":\"1\"")) {
-            Thread.sleep(10);
-        }
+        await().until(() -> answer("/v3/kv/range", waiting).contains("\"count\":\"1\""));
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.samples.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,32 +55,27 @@ class ThreeNodesTest {
         nodes.forEach(EmbeddedEtcd::close);
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(100);
-        }
-    }
-
     /** The first node has a longer TTL, so that a pause of the test does not end the token there. */
     @Test
     void aTokenThatIsUsedOnOneNodeIsValidOnAnother(@TempDir Path folder) throws InterruptedException {
         start(folder, "uitto-etcd.auth.token-ttl = 30s", "uitto-etcd.auth.token-ttl = 2s", "");
-        await(() -> Raft.get(nodes.get(0).system())
-                        .operations()
-                        .changeMembers(
-                                RevisionedStore.NAME,
-                                MembershipChange.NONE.agreeingOn(ProtocolVersion.FOURTH),
-                                Duration.ofSeconds(30))
-                        .toCompletableFuture()
-                        .join()
-                        .result()
-                == MembershipOutcome.Result.DONE);
+        await().pollInterval(Duration.ofMillis(100))
+                .until(() -> Raft.get(nodes.get(0).system())
+                                .operations()
+                                .changeMembers(
+                                        RevisionedStore.NAME,
+                                        MembershipChange.NONE.agreeingOn(ProtocolVersion.FOURTH),
+                                        Duration.ofSeconds(30))
+                                .toCompletableFuture()
+                                .join()
+                                .result()
+                        == MembershipOutcome.Result.DONE);
         JsonClient unused = JsonClient.of(nodes.get(0).endpoint()).enableAuth();
         JsonClient used = unused.login("root", "secret");
         long expiryMillis = System.currentTimeMillis() + 2_000;
         used.ok("lease/grant", "{'ID':1,'TTL':600}");
 
-        await(() -> {
+        await().pollInterval(Duration.ofMillis(100)).until(() -> {
             used.ok("kv/range", "{'key':<k>}");
             return System.currentTimeMillis() > expiryMillis
                     && used.at(nodes.get(1).endpoint())
@@ -101,13 +96,15 @@ class ThreeNodesTest {
             JsonClient client = JsonClient.of(nodes.get(0).endpoint());
             System.gc(); // The limit applies to the live objects.
 
-            await(() -> client.error("kv/put", "{'key':<k>}").equals(EtcdError.NO_SPACE.message()));
+            await().pollInterval(Duration.ofMillis(100))
+                    .until(() -> client.error("kv/put", "{'key':<k>}").equals(EtcdError.NO_SPACE.message()));
 
             for (EmbeddedEtcd node : nodes) {
-                await(() -> client.at(node.endpoint())
-                        .ok("maintenance/alarm", "{}")
-                        .findValuesAsText("alarm")
-                        .equals(List.of("NOSPACE")));
+                await().pollInterval(Duration.ofMillis(100))
+                        .until(() -> client.at(node.endpoint())
+                                .ok("maintenance/alarm", "{}")
+                                .findValuesAsText("alarm")
+                                .equals(List.of("NOSPACE")));
             }
         } finally {
             Reference.reachabilityFence(ballast);

@@ -2,6 +2,7 @@ package org.uitto.samples.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -105,9 +105,7 @@ class AnyNodeTest {
             throws InterruptedException {
         long before = blocked(node);
         CompletableFuture<T> reply = BlockingCalls.call(() -> with(node, command));
-        while (blocked(node) == before && !reply.isDone()) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+        await().until(() -> blocked(node) != before || reply.isDone());
         return reply;
     }
 
@@ -284,9 +282,7 @@ class AnyNodeTest {
                 "redis 127.0.0.1 " + old.uri().getPort() + " 127.0.0.1 "
                         + next.uri().getPort(),
                 switches.take());
-        while (!with(next, client -> client.pubsubNumSub("lobby")).equals(Map.of("lobby", 1L))) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+        await().until(() -> with(next, client -> client.pubsubNumSub("lobby")).equals(Map.of("lobby", 1L)));
         with(next, client -> client.publish("lobby", "counted"));
         assertEquals("counted", lobby.take());
         readers.forEach(reader ->

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -161,10 +162,8 @@ class EmbeddedRedisTest {
         }
     }
 
-    private static void awaitBlocked(Jedis client, int count) throws InterruptedException {
-        while (!client.info("clients").contains("blocked_clients:" + count)) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+    private static void awaitBlocked(Jedis client, int count) {
+        await().until(() -> client.info("clients").contains("blocked_clients:" + count));
     }
 
     @Test

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,9 +66,7 @@ class ScriptsTest {
 
             CompletableFuture<List<String>> job =
                     CompletableFuture.supplyAsync(() -> worker.blpop(0, "jobs"), task -> new Thread(task).start());
-            while (!client.info("clients").contains("blocked_clients:1")) {
-                LockSupport.parkNanos(10_000_000);
-            }
+            await().until(() -> client.info("clients").contains("blocked_clients:1"));
             assertEquals(
                     2L,
                     client.eval("redis.call('rpush', 'jobs', 'first') return redis.call('lpush', 'jobs', 'urgent')"));

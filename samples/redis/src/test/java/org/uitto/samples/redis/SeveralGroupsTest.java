@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -150,9 +150,7 @@ class SeveralGroupsTest {
     void servesBlockedClientsInAnyGroup() throws Exception {
         try (Jedis worker = clientOf(redis)) {
             CompletableFuture<List<String>> job = BlockingCalls.call(() -> worker.blpop(0, LAST));
-            while (!client.info("clients").contains("blocked_clients:1")) {
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
+            await().until(() -> client.info("clients").contains("blocked_clients:1"));
             client.rpush(LAST, "this");
 
             assertEquals(List.of(LAST, "this"), job.get());
@@ -176,9 +174,7 @@ class SeveralGroupsTest {
             };
             CompletableFuture<Void> listening =
                     CompletableFuture.runAsync(() -> listener.subscribe(subscriber, "changes"));
-            while (client.pubsubChannels().isEmpty()) {
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
+            await().until(() -> !client.pubsubChannels().isEmpty());
             try (Pipeline pipeline = client.pipelined()) {
                 for (String key : KEYS) {
                     pipeline.set(key, key);

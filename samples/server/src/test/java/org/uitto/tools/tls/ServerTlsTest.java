@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -82,9 +83,7 @@ class ServerTlsTest {
             assertEquals("CN=first", before.getSubjectX500Principal().getName());
 
             run("openssl req -x509 -key key -out new -subj /CN=second -days 3", "mv new crt");
-            while (tls.context().equals(before)) {
-                Thread.sleep(50);
-            }
+            await().until(() -> !tls.context().equals(before));
 
             assertEquals("CN=second", tls.context().getSubjectX500Principal().getName());
             assertSame(tls.context(), tls.context());

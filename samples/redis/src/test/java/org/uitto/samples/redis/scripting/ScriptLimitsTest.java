@@ -3,12 +3,12 @@ package org.uitto.samples.redis.scripting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,9 +153,7 @@ class ScriptLimitsTest {
                 () -> redis.eval("redis.call('set', 'k', 1) while true do pcall(type, 1) end"),
                 task -> new Thread(task).start());
 
-        while (redis.running().elapsedMillis() < 0) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        await().pollInterval(Duration.ofMillis(1)).until(() -> redis.running().elapsedMillis() >= 0);
         assertTrue(redis.running().kill());
 
         assertTrue(reply.get().contains("Script killed by user with SCRIPT KILL"), reply.get());

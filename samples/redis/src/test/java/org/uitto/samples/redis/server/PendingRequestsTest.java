@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -105,10 +105,8 @@ class PendingRequestsTest {
         }
     }
 
-    private static void awaitBlocked(Jedis client, int count) throws InterruptedException {
-        while (!client.info("clients").contains("blocked_clients:" + count)) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+    private static void awaitBlocked(Jedis client, int count) {
+        await().until(() -> client.info("clients").contains("blocked_clients:" + count));
     }
 
     @Test

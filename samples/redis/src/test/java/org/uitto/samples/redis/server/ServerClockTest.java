@@ -1,6 +1,7 @@
 package org.uitto.samples.redis.server;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import org.junit.jupiter.api.Test;
 
@@ -11,9 +12,8 @@ class ServerClockTest {
         long ahead = clock.nowMillis() + 3_600_000;
 
         long taken = clock.applyAsLong(ahead);
-        while (clock.nowMillis() < taken + 2) { // The clock advances without waiting for the system clock to catch up.
-            Thread.onSpinWait();
-        }
+        // The clock advances without waiting for the system clock to catch up.
+        await().until(() -> clock.nowMillis() >= taken + 2);
 
         assertTrue(clock.nowMillis() < ahead + 60_000);
     }

@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -158,9 +159,7 @@ class ServerCommandsTest {
         ask("MSET a 1 b 2");
         ask("MGET a b c");
         ask("PEXPIRE a 1");
-        while (client.dbSize() > 1) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+        await().until(() -> client.dbSize() <= 1);
 
         assertEquals(
                 List.of("expired_keys:1", "keyspace_hits:2", "keyspace_misses:1"),
@@ -215,9 +214,7 @@ class ServerCommandsTest {
                         .toString();
             }
         });
-        while (ask("PING").equals("PONG")) {
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
+        await().pollInterval(Duration.ofMillis(1)).until(() -> !ask("PING").equals("PONG"));
 
         assertEquals("OK", ask("MULTI"));
         assertTrue(ask("EXEC").toString().startsWith("EXECABORT Transaction discarded because of: BUSY"));

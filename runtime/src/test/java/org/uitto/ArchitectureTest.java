@@ -29,11 +29,9 @@ import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.effect.Timer;
-import org.uitto.replicated.internal.erasure.ErasingHost;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
@@ -217,7 +215,7 @@ class ArchitectureTest {
                 .forEach(rule -> rule.check(all));
     }
 
-    /** The exceptions are the hooks for entities and tracing. */
+    /** The exceptions are the contract of a state machine, what entities implement it with, and tracing. */
     @ArchTest
     static final ArchRule INTERNALS_OF_REPLICATED_ACTORS_ARE_ENCAPSULATED = noClasses()
             .that()
@@ -229,12 +227,11 @@ class ArchitectureTest {
                     "org.uitto.testkit..")
             .should()
             .dependOnClassesThat(resideInAPackage("org.uitto.replicated.internal..")
+                    .and(not(resideInAPackage("org.uitto.replicated.internal.machine")))
                     .and(not(belongToAnyOf(
                             NestedBehaviorAdapter.class,
                             Timer.class,
-                            NestedBehaviorHost.class,
                             BehaviorSerializabilityCheck.class,
-                            ErasingHost.class,
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
                             CommandRouter.class,

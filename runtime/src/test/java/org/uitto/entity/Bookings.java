@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
@@ -17,7 +16,6 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 
 /** An entity with seat reservations, each of which expires by its own timer. */
 final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event, Bookings.Held> {
@@ -69,9 +67,7 @@ final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event
 
     static Rehearsal<EntityCommand<Command>, EntityEvent, EntityTable> host(
             ActorSystem<?> system, Version version, LongSupplier clock) {
-        var host = Entity.of(KEY, context -> new Bookings(version)).host(system, EntityHostParameters.singleGroup());
-        ((NestedBehaviorHost) host).useClock(clock);
-        return Rehearsal.of(host);
+        return Rehearsal.of(new MachineHandlers<>(Entity.of(KEY, context -> new Bookings(version)), system, clock));
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.Notebook.POISON;
@@ -35,7 +34,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Rehearsal;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 
@@ -48,27 +47,26 @@ class EntityFailuresTest {
     /** The host of one replica, with its state. */
     private static final class Host {
         final Rehearsal<EntityCommand<Notebook.Command>, EntityEvent, EntityTable> handlers;
-        final NestedBehaviorHost.Failures failures;
+        final StateMachine<?, EntityEvent, EntityTable> machine;
         EntityTable state;
 
-        Host(Supplier<Fault> fault, boolean isolates) {
-            var host = Entity.of(
+        Host(Supplier<Fault> fault) {
+            var host = new MachineHandlers<>(
+                    Entity.of(
                             Notebook.KEY,
                             context -> new Notebook(
                                     context.getEntityId(),
                                     fault.get(),
-                                    KIT.system().ignoreRef()))
-                    .host(KIT.system(), EntityHostParameters.singleGroup());
+                                    KIT.system().ignoreRef())),
+                    KIT.system(),
+                    () -> 0);
             handlers = Rehearsal.of(host);
-            failures = ((NestedBehaviorHost) host).failures().orElseThrow();
+            machine = host.machine;
             state = handlers.emptyState();
-            if (isolates) {
-                failures.isolate();
-            }
         }
 
         Host(Fault fault) {
-            this(() -> fault, true);
+            this(() -> fault);
         }
 
         List<EntityEvent> write(String id, String line) {
@@ -84,7 +82,7 @@ class EntityFailuresTest {
         }
 
         void apply(List<EntityEvent> events) {
-            events.forEach(event -> state = handlers.apply(state, event));
+            state = machine.apply(state, events);
         }
 
         /** Returns a host with other code that has restored a snapshot of this one. */
@@ -95,7 +93,7 @@ class EntityFailuresTest {
             Notebook.ofClasses = fault;
             Host next = new Host(fault);
             String manifest = Integer.toString(KryoCodec.get(KIT.system()).idOf(state));
-            next.state = (EntityTable) next.failures.restored(snapshots.read(
+            next.state = next.machine.restore(snapshots.read(
                     manifest, new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), shapes, omission -> {}));
             return next;
         }
@@ -135,7 +133,7 @@ class EntityFailuresTest {
                                 "Notebook entity \"victim\" cannot apply event org.uitto.entity.Notebook$Written: "),
                 error);
         assertThrows(IllegalStateException.class, () -> host.write(VICTIM, "refused"));
-        assertEquals(1, host.failures.in(host.state).count());
+        assertEquals(1, host.machine.inspector().failures(host.state).count());
         assertEquals(
                 "poison later",
                 host.restartedWith(fault).restartedWith(Fault.NONE).show(VICTIM));
@@ -171,7 +169,7 @@ class EntityFailuresTest {
     @Test
     void recoversFromATemporaryFaultWithoutARestart() {
         AtomicReference<Fault> fault = new AtomicReference<>(Fault.FACTORY);
-        Host host = new Host(() -> Optional.ofNullable(fault.get()).orElseThrow(), true);
+        Host host = new Host(() -> Optional.ofNullable(fault.get()).orElseThrow());
         host.apply(List.of(written(VICTIM, "one")));
 
         fault.set(Fault.NONE);
@@ -179,7 +177,7 @@ class EntityFailuresTest {
         assertEquals("one", host.show(VICTIM));
         host.write(VICTIM, "two");
         assertEquals("one two", host.show(VICTIM));
-        assertEquals(FailedEntities.NONE, host.failures.in(host.state));
+        assertEquals(FailedEntities.NONE, host.machine.inspector().failures(host.state));
     }
 
     @Test
@@ -192,8 +190,8 @@ class EntityFailuresTest {
 
         assertEquals(
                 List.of(new FailedEntities.Failure(VICTIM, "", "java.lang.AssertionError")),
-                host.failures.in(host.state).named());
-        assertFalse(host.failures.retainsEvents(host.state));
+                host.machine.inspector().failures(host.state).named());
+        assertTrue(host.machine.checksum(host.state).isPresent());
     }
 
     @ParameterizedTest
@@ -205,7 +203,7 @@ class EntityFailuresTest {
         assertThrows(Throwable.class, () -> host.write(VICTIM, POISON));
 
         assertEquals("one", host.show(VICTIM));
-        assertEquals(FailedEntities.NONE, host.failures.in(host.state));
+        assertEquals(FailedEntities.NONE, host.machine.inspector().failures(host.state));
     }
 
     @Test
@@ -217,9 +215,10 @@ class EntityFailuresTest {
 
         host.apply(List.of(new Deleted("id-0")));
 
-        assertEquals(29, host.failures.in(host.state).count());
+        assertEquals(29, host.machine.inspector().failures(host.state).count());
         assertEquals(
-                FailedEntities.MAX_NAMED, host.failures.in(host.state).named().size());
+                FailedEntities.MAX_NAMED,
+                host.machine.inspector().failures(host.state).named().size());
         assertEquals("", host.show("id-0"));
     }
 
@@ -251,10 +250,10 @@ class EntityFailuresTest {
 
     @Test
     void aRehearsalThrowsTheFailure() {
-        Host host = new Host(() -> Fault.EVENT_HANDLER, false);
+        Host host = new Host(Fault.EVENT_HANDLER);
 
-        Throwable failure =
-                assertThrows(IllegalStateException.class, () -> host.apply(List.of(written(VICTIM, POISON))));
+        Throwable failure = assertThrows(
+                IllegalStateException.class, () -> host.handlers.apply(host.state, written(VICTIM, POISON)));
 
         assertTrue(String.valueOf(failure.getMessage()).contains("\"victim\" cannot apply event"), failure::toString);
     }

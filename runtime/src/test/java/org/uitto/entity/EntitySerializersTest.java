@@ -30,7 +30,6 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityEvent.Happened;
-import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.ClassShapes;
@@ -39,9 +38,9 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
+import org.uitto.replicated.internal.machine.StateMachine;
 
 /** Entities with serializers other than Kryo, in a host without Raft. */
 class EntitySerializersTest {
@@ -100,21 +99,20 @@ class EntitySerializersTest {
     private static final class Host {
         final ActorSystem<?> system;
         final Rehearsal<EntityCommand<Playlist.Command>, EntityEvent, EntityTable> handlers;
-        final NestedBehaviorHost.Failures failures;
+        final StateMachine<?, EntityEvent, EntityTable> machine;
         EntityTable state;
 
         Host(ActorSystem<?> system, UnaryOperator<String> bug) {
-            var host = Playlist.entity(bug).host(system, EntityHostParameters.singleGroup());
+            var host = new MachineHandlers<>(Playlist.entity(bug), system, () -> 0);
             this.system = system;
             handlers = Rehearsal.of(host);
-            failures = ((NestedBehaviorHost) host).failures().orElseThrow();
-            failures.isolate();
+            machine = host.machine;
             state = handlers.emptyState();
         }
 
         Host play(String id, String... titles) {
             for (String title : titles) {
-                state = handlers.apply(state, new Happened(id, new Playlist.Played(title)));
+                state = machine.apply(state, List.of(new Happened(id, new Playlist.Played(title))));
             }
             return this;
         }
@@ -130,7 +128,7 @@ class EntitySerializersTest {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             ClassShapes shapes = LargeObjects.of(system).write(state, chunk -> bytes.writeBytes(chunk.toArray()));
             Host host = new Host(next, identity());
-            host.state = (EntityTable) host.failures.restored(LargeObjects.of(next)
+            host.state = host.machine.restore(LargeObjects.of(next)
                     .read(
                             Integer.toString(KryoCodec.get(system).idOf(state)),
                             new ByteArrayInputStream(bytes.toByteArray()),
@@ -288,10 +286,11 @@ class EntitySerializersTest {
         Host host = new Host(JSON, identity()).play("other", "fine");
         byte[] bytes = KryoCodec.get(JSON).toBytes(new Happened("victim", new Note("unreadable")));
 
-        Object placeholder = host.failures
+        Object placeholder = host.machine
+                .addressing()
                 .placeholder(Integer.toString(EntitiesSerializer.HAPPENED), new Input(bytes), ClassShapes.NONE)
                 .orElseThrow();
-        host.state = host.handlers.apply(host.state, (EntityEvent) placeholder);
+        host.state = host.machine.apply(host.state, List.of((EntityEvent) placeholder));
 
         assertContains(assertThrows(IllegalStateException.class, () -> host.history("victim")), "manifest \"N2\"");
         assertEquals(List.of("fine"), host.restartedIn(JSON).history("other"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.behavior.InterceptedBehavior;
+import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.StateCorruptor;
 

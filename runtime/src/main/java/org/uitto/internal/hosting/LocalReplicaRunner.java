@@ -60,13 +60,13 @@ import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.events.LocalFirstEventPages;
 import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.replica.Replica;
@@ -380,7 +380,8 @@ public final class LocalReplicaRunner {
         contacts.heardFrom(self, own.toString());
         awaitingStartPermit.add(group);
         localContacts.put(group, contacts);
-        AgreedProtocolVersion version = NestedBehaviorHost.versionFor(behavior);
+        AgreedProtocolVersion version =
+                new AgreedProtocolVersion(StateMachineDefinition.of(behavior).initialVersion());
         version.whenAtLeast(ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
         RemovalObserver removal = new RemovalObserver(system, self, () -> supervisor.restart(group, start));
         ReplicaSetup setup = new ReplicaSetup(
@@ -395,8 +396,8 @@ public final class LocalReplicaRunner {
                         version.bootstrapWith(bootstrap),
                         contacts,
                         version,
-                        behavior instanceof NestedBehaviorHost host && host.inheritsState(),
-                        behavior instanceof NestedBehaviorHost ? removal : RoleObserver.NONE,
+                        StateMachineDefinition.of(behavior).inheritsState(),
+                        StateMachineDefinition.of(behavior).hostsEntities() ? removal : RoleObserver.NONE,
                         notices),
                 raftProps(),
                 ClusterClock.get(system)::millis,

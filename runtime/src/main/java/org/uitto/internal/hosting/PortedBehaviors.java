@@ -3,7 +3,7 @@ package org.uitto.internal.hosting;
 import java.util.Arrays;
 import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.state.DurableStateBehavior;
 
 /** Selects the groups that retain all events with {@code uitto.events.keep = auto}. */
@@ -12,12 +12,7 @@ final class PortedBehaviors {
 
     /** Returns whether {@code behavior}, or one that it hosts, was written for a journal whose queries start at the first event. */
     static boolean expectsAllEvents(ReplicatedBehavior<?, ?, ?> behavior) {
-        return expectsAllEvents(behavior.getClass())
-                || (behavior instanceof NestedBehaviorHost host
-                        && host.hostedClasses().stream().anyMatch(PortedBehaviors::expectsAllEvents));
-    }
-
-    private static boolean expectsAllEvents(Class<?> type) {
+        Class<?> type = StateMachineDefinition.of(behavior).behaviorClass();
         return EventSourcedBehavior.class.isAssignableFrom(type)
                 || (DurableStateBehavior.class.isAssignableFrom(type)
                         && Arrays.stream(type.getMethods())

@@ -20,6 +20,7 @@ import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ReplicatedKryoRegistrar;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
@@ -35,7 +36,10 @@ public final class DefaultImplementationLoader extends ImplementationLoader {
     @Override
     protected <Command, Event, State> ReplicatedBehavior<Command, Event, State> guard(
             ReplicatedBehavior<Command, Event, State> behavior, @Nullable ActorSystem<?> system) {
-        return DefensiveCopyBehavior.withoutSteps(behavior, MutableStateCopier.exact(system));
+        // Entities are guarded one by one.
+        return StateMachineDefinition.of(behavior).hostsEntities()
+                ? behavior
+                : DefensiveCopyBehavior.withoutSteps(behavior, MutableStateCopier.exact(system));
     }
 
     @Override

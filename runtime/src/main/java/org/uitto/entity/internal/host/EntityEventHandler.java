@@ -20,11 +20,9 @@ import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
-import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.NumberedEvent;
 
 /** Applies events to the entities of one group. A committed event that fails affects its own entity only. */
-final class EntityEventHandler<Command> implements EventHandler<EntityTable, EntityEvent> {
+final class EntityEventHandler<Command> {
     /** A state change that a command handler has already computed. */
     record Transition(EntityInstance<?> instance, EntityEvent event, Object before, Object after) {}
 
@@ -42,8 +40,7 @@ final class EntityEventHandler<Command> implements EventHandler<EntityTable, Ent
                 key,
                 codec,
                 active,
-                (entities, record, event) ->
-                        applyToEntity(entities, key.sliceOf(event.entityId()), record, event, null));
+                (entities, record, event) -> applyToEntity(entities, key.sliceOf(event.entityId()), record, event));
     }
 
     EntityFailures<Command> failures() {
@@ -59,8 +56,17 @@ final class EntityEventHandler<Command> implements EventHandler<EntityTable, Ent
         proposed.add(transition);
     }
 
-    @Override
-    public EntityTable apply(EntityTable entities, EntityEvent event) {
+    /** Applies an event that is not in the log yet, and throws if its entity cannot. */
+    EntityTable speculate(EntityTable entities, EntityEvent event) {
+        return apply(entities, event, false);
+    }
+
+    /** Applies an event from the log. If its entity cannot, that entity fails. */
+    EntityTable apply(EntityTable entities, EntityEvent event) {
+        return apply(entities, event, true);
+    }
+
+    private EntityTable apply(EntityTable entities, EntityEvent event, boolean isLogged) {
         if (event instanceof Divided divided) {
             return entities.withRange(new SliceRange(0, divided.groups()));
         } else if (SplitHandler.isSplitEvent(event)) {
@@ -79,43 +85,37 @@ final class EntityEventHandler<Command> implements EventHandler<EntityTable, Ent
         } else if (event instanceof Deleted) {
             return without(entities, slice, id, record).withOwnEvent(slice, id);
         }
-        Transition head = proposed.peek();
-        EntityTable next = isolated(
-                entities, slice, record, event, head != null && head.event() == event ? proposed.poll() : null);
+        EntityTable next = isolated(entities, slice, record, event, isLogged);
+        if (!isLogged) {
+            failures.requireAvailable(next, id);
+        }
         return event instanceof Happened ? next.withOwnEvent(slice, id) : next;
     }
 
-    /** @param known null if the event is committed; otherwise a failure rejects the command instead of failing the entity */
     private EntityTable isolated(
-            EntityTable entities,
-            int slice,
-            @Nullable EntityRecord record,
-            EntityEvent event,
-            @Nullable Transition known) {
+            EntityTable entities, int slice, @Nullable EntityRecord record, EntityEvent event, boolean isLogged) {
         if (record instanceof FailedEntityRecord failed) {
-            return failures.append(entities, failed, event, known != null);
-        } else if (known != null) {
-            return applyToEntity(entities, slice, record, event, known);
+            return failures.append(entities, failed, event);
         } else if (event instanceof Happened happened && happened.event() instanceof StoredValue) {
             return failures.unreadable(entities, record, happened);
         }
         try {
-            return applyToEntity(entities, slice, record, event, null);
-        } catch (Throwable e) {
-            return failures.failed(entities, record, event, ApplicationExceptionPolicy.contain(e));
+            return applyToEntity(entities, slice, record, event);
+        } catch (Throwable thrown) {
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            if (!isLogged) {
+                throw failures.rejection(event, e);
+            }
+            return failures.failed(entities, record, event, e);
         }
     }
 
     private EntityTable applyToEntity(
-            EntityTable entities,
-            int slice,
-            @Nullable EntityRecord record,
-            EntityEvent event,
-            @Nullable Transition known) {
+            EntityTable entities, int slice, @Nullable EntityRecord record, EntityEvent event) {
         String id = event.entityId();
         if (event instanceof Happened happened) {
             ActiveEntity<Command> before = active.activate(record, id);
-            Object after = stateAfter(before, happened.numbered(), known);
+            Object after = stateAfter(before, happened);
             return before.instance().isDeleted(after)
                     ? without(entities, slice, id, record)
                     : entities.with(
@@ -132,10 +132,15 @@ final class EntityEventHandler<Command> implements EventHandler<EntityTable, Ent
         return entities.without(slice, id, record);
     }
 
-    private Object stateAfter(ActiveEntity<Command> before, NumberedEvent event, @Nullable Transition known) {
-        Object after = known != null && known.instance() == before.instance() && known.before() == before.state()
+    @SuppressWarnings("ReferenceEquality") // A miss only repeats the call of the event handler.
+    private Object stateAfter(ActiveEntity<Command> before, Happened event) {
+        Transition known = proposed.poll();
+        Object after = known != null
+                        && known.event() == event
+                        && known.instance() == before.instance()
+                        && known.before() == before.state()
                 ? known.after()
-                : before.instance().apply(before.state(), event);
+                : before.instance().apply(before.state(), event.numbered());
         if (after == null
                 && !before.instance()
                         .behavior()

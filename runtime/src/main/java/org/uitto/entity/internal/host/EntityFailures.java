@@ -1,11 +1,9 @@
 package org.uitto.entity.internal.host;
 
-import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,20 +12,16 @@ import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
-import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
-import org.uitto.entity.internal.storage.NumberedEventSerializer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 
 /**
  * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedEntityRecord}, which collects
@@ -36,7 +30,7 @@ import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
  * <p>Whether an entity has failed depends on the code of the node, so it is no part of the replicated state: replicas with different code agree again
  * as soon as they can all apply the events. Not thread-safe.
  */
-final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
+final class EntityFailures<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(EntityFailures.class);
 
     /** One faulty release can fail millions of entities. */
@@ -55,7 +49,6 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
     /** Some entities that are up to date, but whose last activation for a command or read failed. */
     private final Map<String, Failure> notActivated = new TreeMap<>();
 
-    private boolean isIsolating;
     private int loggedCount;
 
     EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> cache, Applier applier) {
@@ -63,11 +56,6 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
         this.codec = codec;
         this.cache = cache;
         this.applier = applier;
-    }
-
-    @Override
-    public void isolate() {
-        isIsolating = true;
     }
 
     /** Returns the entity with its current state, or throws an {@link IllegalStateException} that names it. */
@@ -101,28 +89,32 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
         return entities.with(key.sliceOf(id), id, record, failed);
     }
 
-    /** Returns {@code entities} after a committed {@link #placeholder} for an entity that had not failed before. */
+    /** Returns {@code entities} after a committed {@linkplain EntityEnvelopes#placeholder placeholder} for an entity that had not failed before. */
     EntityTable unreadable(EntityTable entities, @Nullable EntityRecord record, Happened event) {
         return retry(
                 entities, event.entityId(), lastGood(event.entityId(), record).with(event), true);
     }
 
-    /**
-     * Returns {@code entities} after {@code event} of an entity that has failed before.
-     *
-     * @param mustSucceed whether to throw if it still fails, because the event is not committed yet
-     */
-    EntityTable append(EntityTable entities, FailedEntityRecord record, EntityEvent event, boolean mustSucceed) {
-        EntityTable next = retry(entities, event.entityId(), record.with(retained(event)), false);
-        if (mustSucceed && find(next, event.entityId()) instanceof FailedEntityRecord failed) {
-            throw unavailable(failed.failure(), null);
-        }
-        return next;
+    /** Returns {@code entities} after {@code event} of an entity that has failed before. */
+    EntityTable append(EntityTable entities, FailedEntityRecord record, EntityEvent event) {
+        return retry(entities, event.entityId(), record.with(retained(event)), false);
     }
 
-    @Override
-    public Object restored(Object state) {
-        EntityTable entities = (EntityTable) state;
+    /** Throws an {@link IllegalStateException} if the entity with {@code id} has failed. */
+    void requireAvailable(EntityTable entities, String id) {
+        if (entities.failedCount() > 0 && find(entities, id) instanceof FailedEntityRecord failed) {
+            throw unavailable(failed.failure(), null);
+        }
+    }
+
+    /** Returns the exception that rejects a command, because its {@code event} has thrown {@code cause}. */
+    IllegalStateException rejection(EntityEvent event, Throwable cause) {
+        return unavailable(failure(event, cause, false), cause);
+    }
+
+    /** Returns {@code state}, which was read from a snapshot, after an attempt to recover its failed entities. */
+    EntityTable restored(EntityTable state) {
+        EntityTable entities = state;
         for (String id : entities.failedIds(Integer.MAX_VALUE)) {
             if (find(entities, id) instanceof FailedEntityRecord failed) {
                 entities = retry(entities, id, failed, true);
@@ -184,9 +176,7 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
     }
 
     private Failure report(Failure failure, Throwable cause, boolean logs) {
-        if (!isIsolating) {
-            throw unavailable(failure, cause);
-        } else if (logs && loggedCount < MAX_LOGGED) {
+        if (logs && loggedCount < MAX_LOGGED) {
             loggedCount++;
             LOG.error(
                     "{}: {}. The entity is unavailable on this node and its events are retained; other entities continue. Deploy code that"
@@ -231,33 +221,8 @@ final class EntityFailures<Command> implements NestedBehaviorHost.Failures {
                 : retained.getClass().getName();
     }
 
-    /** The record layout of {@link Happened} is the number of its components, the entity id, and the event with its class id. */
-    @Override
-    public Optional<Object> placeholder(String manifest, Input event, ClassShapes writtenAs) {
-        if (!manifest.equals(Integer.toString(EntitiesSerializer.HAPPENED)) || event.readVarInt(true) != 2) {
-            return Optional.empty();
-        }
-        return Optional.ofNullable(event.readString()).map(id -> new Happened(id, unread(event, writtenAs)));
-    }
-
-    /** Returns the rest of {@code event} as a {@link StoredValue}, inside its metadata if it has any. */
-    private static Object unread(Input event, ClassShapes writtenAs) {
-        int start = event.position();
-        if (event.readVarInt(true) - 1 == EntitiesSerializer.NUMBERED_EVENT) {
-            return NumberedEventSerializer.read(event, () -> StoredValue.ofRemaining(event, writtenAs));
-        }
-        event.setPosition(start);
-        return StoredValue.ofRemaining(event, writtenAs);
-    }
-
-    @Override
-    public boolean retainsEvents(Object state) {
-        return ((EntityTable) state).failedCount() > 0;
-    }
-
-    @Override
-    public FailedEntities in(Object state) {
-        EntityTable entities = (EntityTable) state;
+    /** Returns the entities that have failed. */
+    FailedEntities in(EntityTable entities) {
         if (entities.failedCount() == 0 && notActivated.isEmpty()) {
             return FailedEntities.NONE;
         }

@@ -73,10 +73,10 @@ public final class EntityTimers<Command> {
     }
 
     /** Returns the commands that reschedule all timers after the time of the group was set back. */
-    public Iterator<?> corrections(EntityTable entities) {
+    public Iterator<EntityCommand<Command>> corrections(EntityTable entities) {
         leaderSinceMillis = Math.min(leaderSinceMillis, clock.getAsLong());
         return entities.timers()
-                .map(timer -> new Ring<>(timer.entityId(), timer.atMillis()))
+                .<EntityCommand<Command>>map(timer -> new Ring<>(timer.entityId(), timer.atMillis()))
                 .iterator();
     }
 

@@ -111,10 +111,10 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
         this.ownEventHandler = Inside.eventHandler(behavior);
     }
 
-    /** Guards {@code behavior}, unless it hosts other behaviors, which it guards itself. */
-    public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> of(
+    /** Guards {@code behavior}. */
+    public static <Command, Event, State> DefensiveCopyBehavior<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier guard) {
-        return behavior instanceof NestedBehaviorHost ? behavior : new DefensiveCopyBehavior<>(behavior, guard, false);
+        return new DefensiveCopyBehavior<>(behavior, guard, false);
     }
 
     /**
@@ -123,15 +123,11 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
      */
     public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> withoutSteps(
             ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier guard) {
-        return behavior instanceof NestedBehaviorHost ? behavior : new DefensiveCopyBehavior<>(behavior, guard, true);
+        return new DefensiveCopyBehavior<>(behavior, guard, true);
     }
 
     Class<?> guardedClass() {
         return behavior.getClass();
-    }
-
-    public MutableStateCopier guard() {
-        return guard;
     }
 
     boolean hasTimers() {
@@ -316,7 +312,11 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
 
     @Override
     protected EventHandler<State, Event> eventHandler() {
-        return declared.state.isImmutable() && declared.event.isImmutable() ? ownEventHandler : new Replaying<>(this);
+        return isImmutable() ? ownEventHandler : this::apply;
+    }
+
+    private boolean isImmutable() {
+        return declared.state.isImmutable() && declared.event.isImmutable();
     }
 
     private State apply(State state, Event event) {
@@ -336,27 +336,18 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
                 : guard.applyEvent(state, given, declared.state, event, copy -> ownEventHandler.apply(copy, ownEvent));
     }
 
-    /** The event handler of a behavior whose states or events may be mutable. */
-    public record Replaying<State, Event>(DefensiveCopyBehavior<?, Event, State> guarded)
-            implements EventHandler<State, Event> {
-        @Override
-        public State apply(State state, Event event) {
-            return guarded.apply(state, event);
+    /**
+     * Applies events that were just read from the log. The states between them are never used, so one copy of a large state
+     * serves all of them.
+     */
+    public State applyAll(State state, List<Event> events) {
+        State current = state;
+        boolean isPrivate = false;
+        for (Event event : events) {
+            current = isPrivate || isImmutable() ? ownEventHandler.apply(current, event) : apply(current, event);
+            isPrivate = guard.copiesLargeState() && current != empty;
         }
-
-        /**
-         * Applies events that were just read from the log. The states between them are never used, so one copy of a large state
-         * serves all of them.
-         */
-        public State applyAll(State state, List<Event> events) {
-            State current = state;
-            boolean isPrivate = false;
-            for (Event event : events) {
-                current = isPrivate ? guarded.ownEventHandler.apply(current, event) : apply(current, event);
-                isPrivate = guarded.guard.copiesLargeState() && current != guarded.empty;
-            }
-            return current;
-        }
+        return current;
     }
 
     @Override

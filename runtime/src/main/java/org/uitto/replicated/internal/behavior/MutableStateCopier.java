@@ -106,7 +106,7 @@ public final class MutableStateCopier {
     }
 
     /** Reports each change of a state to {@code observer} from now on. */
-    public void reportTo(Listener observer) {
+    public void reportTo(@Nullable Listener observer) {
         listener = observer;
     }
 

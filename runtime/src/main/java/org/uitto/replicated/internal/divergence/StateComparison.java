@@ -9,24 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.KryoSerializationException;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
-import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.StateComparisonCodec;
@@ -43,7 +39,6 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecks
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.VerdictOverdue;
 import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.replicated.internal.state.SnapshotCodec;
 import org.uitto.role.GroupStatus;
 
 /**
@@ -61,12 +56,11 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private static final int MAX_ATTEMPTS = 7;
 
     /** The replica's state at an entry that asks for a comparison. */
-    private record Sample(long index, Participant proposer, SnapshotCodec.Content content) {}
+    private record Sample(long index, Participant proposer, Supplier<StateChecksum> checksum) {}
 
     /**
      * The parameters of the comparison.
      *
-     * @param schema identifies the classes of the state and its handlers; called in the background
      * @param requestStatus requests Raft's status; see {@link #onStatus}
      * @param propose appends entries to the log, if this node still leads in that term
      * @param verdict receives this replica's verdict
@@ -75,7 +69,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
      */
     public record ComparisonSetup(
             ConsistencyCheckSetup check,
-            Supplier<String> schema,
+
             Runnable requestStatus,
             ObjLongConsumer<Payloads> propose,
             Consumer<StateComparisonMessage> verdict,
@@ -300,7 +294,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             setup.verdict().accept(new NotComparable());
             return;
         }
-        Sample sample = new Sample(index, proposer, applied.content());
+        Sample sample = new Sample(index, proposer, applied.checksum());
         if (isComputing) {
             queued = sample;
         } else {
@@ -311,19 +305,12 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private void computeChecksum(Sample sample) {
         isComputing = true;
         long startNanos = budget.nowNanos();
-        SnapshotCodec.Content content = sample.content();
-        ActorSystem<?> system = context.getSystem();
-        Executor executor = system.dispatchers().lookup(DispatcherSelector.blocking());
-        context.pipeToSelf(
-                CompletableFuture.supplyAsync(() -> checksum(system, content.sessions(), content.state()), executor),
-                (checksum, failure) -> {
-                    logSerializationFailure(failure);
-                    return new Comparison(new ChecksumComputed(
-                            sample.index(),
-                            sample.proposer(),
-                            Optional.ofNullable(checksum),
-                            budget.nowNanos() - startNanos));
-                });
+        Executor executor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+        context.pipeToSelf(CompletableFuture.supplyAsync(sample.checksum(), executor), (checksum, failure) -> {
+            logSerializationFailure(failure);
+            return new Comparison(new ChecksumComputed(
+                    sample.index(), sample.proposer(), Optional.ofNullable(checksum), budget.nowNanos() - startNanos));
+        });
     }
 
     /** Logs, once, a serialization failure that shows here long before the first snapshot. */
@@ -335,15 +322,6 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
                             "Cannot serialize the state, so no snapshot can be taken and the log will grow. Make its classes known"
                                     + " to Pekko Serialization, for example in uitto.kryo.registrations.",
                             failure);
-        }
-    }
-
-    private StateChecksum checksum(ActorSystem<?> system, byte[] sessions, Object state) {
-        try {
-            String checksum = ChecksumOutput.of(system, sessions, state);
-            return new StateChecksum(checksum, setup.schema().get() + ChecksumOutput.method(system, state));
-        } catch (KryoSerializationException e) {
-            throw new CompletionException(e);
         }
     }
 

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.erasure;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 import scala.Option;
 import scala.collection.immutable.HashMap;
 import scala.collection.immutable.HashMap$;
@@ -34,12 +35,12 @@ public final class Erasures {
     }
 
     /** Returns the erasures after {@code event} of the entry at {@code index}; this object if the event has no effect on them. */
-    public Erasures after(ErasingHost host, Object event, long index) {
-        return switch (host.impactOf(event)) {
+    public Erasures after(EntityAddressing entities, Object event, long index) {
+        return switch (entities.impactOf(event)) {
             case NONE -> this;
-            case ERASES -> with(host.entityOf(event).orElseThrow(), index);
+            case ERASES -> with(entities.entityOf(event).orElseThrow(), index);
             case ERASES_EXCEPT_COPY -> {
-                String entityId = host.entityOf(event).orElseThrow();
+                String entityId = entities.entityOf(event).orElseThrow();
                 yield with(entityId, index).holding(entityId);
             }
             case DROPS_COPIES -> held.isEmpty() ? this : released(index);

@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.memory;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -11,12 +10,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.MemoryLimitAware;
-import org.uitto.replicated.internal.codec.ValueCodec;
-import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.MemoryReport;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CheckMemory;
@@ -38,7 +33,6 @@ public final class GroupMemoryLimit {
 
     private final NodeId self;
     private final HeapMonitor heap;
-    private final GrowthCheck growth;
     private final TimerScheduler<ReplicaInput> scheduler;
     private final ActorContext<ReplicaInput> context;
     private final Supplier<Optional<String>> leaderContact;
@@ -54,21 +48,18 @@ public final class GroupMemoryLimit {
     /**
      * Subscribes the replica of {@code context} to {@link CheckMemory}, until {@link #stop}.
      *
-     * @param behavior the application's behavior
      * @param leaderContact supplies the address of the leader; empty unless this node is a member that follows one
      * @param network sends a message to the replica at an address
      */
     public GroupMemoryLimit(
             NodeId self,
-            Object behavior,
             ActorContext<ReplicaInput> context,
             TimerScheduler<ReplicaInput> scheduler,
-            ValueCodec codec,
             Supplier<Optional<String>> leaderContact,
             BiConsumer<String, ReplicaInput> network) {
         this.self = self;
         this.heap = HeapMonitor.get(context.getSystem());
-        this.growth = new GrowthCheck(behavior, codec);
+
         this.context = context;
         this.scheduler = scheduler;
         this.leaderContact = leaderContact;
@@ -80,16 +71,14 @@ public final class GroupMemoryLimit {
         if (heap.isFull()) {
             listener.run();
         }
-        if (behavior instanceof MemoryLimitAware aware) {
-            aware.useMemoryLimit(this::isReached);
-        }
     }
 
     public void stop() {
         heap.unsubscribe(listener);
     }
 
-    private boolean isReached() {
+    /** Returns whether any member is known to have reached its limit. */
+    public boolean isReached() {
         return heap.isFull() || !reports.isEmpty();
     }
 
@@ -116,13 +105,12 @@ public final class GroupMemoryLimit {
         return "node " + node + " has reached " + HeapMonitor.SETTING + " (" + limit + ")";
     }
 
-    /** Returns why the leader must reject the {@code events} that lead from {@code before} to {@code after}; empty if it need not. */
-    public Optional<String> rejection(@Nullable Object before, List<?> events, Object after) throws CodecException {
-        Optional<String> reached = isReached() ? reached() : Optional.empty();
-        int sign = reached.isEmpty() ? -1 : growth.growth(before, events, after);
+    /** Returns why the leader must reject a command that changes the state's size with this {@code sign}; empty if it need not. */
+    public Optional<String> rejection(int sign) {
+        Optional<String> reached = reached();
         // Even a write that keeps the size needs memory: for the log, and for the old version while a snapshot holds
         // it.
-        if (sign < 0 || (sign == 0 && !isCritical())) {
+        if (reached.isEmpty() || sign < 0 || (sign == 0 && !isCritical())) {
             return Optional.empty();
         }
         heap.countRejection();

@@ -1,32 +1,29 @@
 package org.uitto.replicated.internal.memory;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.MemoryLimitExempt;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
-/** Distinguishes the writes of a behavior that the memory limit rejects from those that it allows. */
-final class GrowthCheck {
+/** Distinguishes the writes of a single actor that the memory limit rejects from those that it allows. */
+public final class GrowthCheck {
     private final Object behavior;
-    private final ValueCodec codec;
+    private final ActorSystem<?> system;
 
-    GrowthCheck(Object behavior, ValueCodec codec) {
+    public GrowthCheck(Object behavior, ActorSystem<?> system) {
         this.behavior = behavior;
-        this.codec = codec;
+        this.system = system;
     }
 
     /** Returns the sign of the change in size that {@code events} cause from {@code before} to {@code after}; -1 if they are exempt. */
-    int growth(@Nullable Object before, List<?> events, Object after) throws CodecException {
+    public int growth(@Nullable Object before, List<?> events, Object after) throws CodecException {
         if (behavior instanceof MemoryLimitAware || events.stream().allMatch(MemoryLimitExempt.class::isInstance)) {
             return -1;
-        } else if (behavior instanceof NestedBehaviorHost host) {
-            return host.growth(Objects.requireNonNull(before), events, after);
         }
         OptionalInt sign = ObjectGraphDiff.growth(after, before);
         return sign.isPresent() ? sign.getAsInt() : Long.compare(serializedBytes(after), serializedBytes(before));
@@ -35,7 +32,7 @@ final class GrowthCheck {
     private long serializedBytes(@Nullable Object state) throws CodecException {
         AtomicLong bytes = new AtomicLong();
         if (state != null) {
-            codec.writeChunked(state, true, chunk -> bytes.addAndGet(chunk.length()));
+            new ValueCodec(system).writeChunked(state, true, chunk -> bytes.addAndGet(chunk.length()));
         }
         return bytes.get();
     }

@@ -2,7 +2,6 @@ package org.uitto.replicated.internal.replica;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -12,41 +11,41 @@ import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Payloads;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.machine.Lifecycle;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ContinueClockCorrection;
 import org.uitto.replicated.internal.state.LeaderTermState;
 
 /**
- * Corrects, on the leader, what was scheduled by a clock that was ahead: first the stored timers of hosted behaviors, then the group's time. In
+ * Corrects, on the leader, what was scheduled by a clock that was ahead: first the stored timers of entities, then the group's time. In
  * this order, the next leader still finds the group's time ahead if the correction is interrupted. Not thread-safe.
  */
-final class ClockCorrection<Command> {
+final class ClockCorrection<Command, State> {
 
     private static final int TIMERS_PER_STEP = 256;
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final ReplicaSetup setup;
-    private final @Nullable NestedBehaviorHost host;
-    private final CommandEndpoint<Command, ?, ?> endpoint;
+    private final Lifecycle<Command, State> lifecycle;
+    private final CommandEndpoint<Command, ?, State> endpoint;
     private final BooleanSupplier holdsCommands;
     private final ActorContext<ReplicaInput> context;
     private final TimerScheduler<ReplicaInput> scheduler;
 
     /** The commands that are left; null unless a correction is in progress. */
-    private @Nullable Iterator<?> remaining;
+    private @Nullable Iterator<Command> remaining;
 
     private long term;
 
     ClockCorrection(
             ReplicaSetup setup,
-            @Nullable NestedBehaviorHost host,
-            CommandEndpoint<Command, ?, ?> endpoint,
+            Lifecycle<Command, State> lifecycle,
+            CommandEndpoint<Command, ?, State> endpoint,
             BooleanSupplier holdsCommands,
             ActorContext<ReplicaInput> context,
             TimerScheduler<ReplicaInput> scheduler) {
         this.setup = setup;
-        this.host = host;
+        this.lifecycle = lifecycle;
         this.endpoint = endpoint;
         this.holdsCommands = holdsCommands;
         this.context = context;
@@ -55,7 +54,7 @@ final class ClockCorrection<Command> {
 
     /** Starts a correction if this node leads and the group's time is ahead of its clock. */
     void check() {
-        LeaderTermState<Command, ?, ?> leadership = endpoint.leadership();
+        LeaderTermState<Command, ?, State> leadership = endpoint.leadership();
         long setbackMillis = leadership == null ? 0 : leadership.takeSetback();
         if (leadership != null && setbackMillis > 0) {
             context.getLog()
@@ -65,8 +64,7 @@ final class ClockCorrection<Command> {
                             setbackMillis,
                             setup.self());
             term = leadership.term();
-            remaining =
-                    host == null ? Collections.emptyIterator() : host.timerCorrections(leadership.speculativeState());
+            remaining = lifecycle.timerCorrections(leadership.speculativeState());
             continueLater();
         }
     }
@@ -76,18 +74,16 @@ final class ClockCorrection<Command> {
     }
 
     /** Handles the next few commands, or finishes. */
-    @SuppressWarnings("unchecked")
     void step() {
-        LeaderTermState<Command, ?, ?> leadership = endpoint.leadership();
-        Iterator<?> commands = remaining;
+        LeaderTermState<Command, ?, State> leadership = endpoint.leadership();
+        Iterator<Command> commands = remaining;
         if (leadership == null || leadership.term() != term || commands == null) {
             remaining = null;
         } else if (endpoint.isTransferring() || holdsCommands.getAsBoolean()) {
             continueLater();
         } else if (commands.hasNext()) {
             for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext() && !leadership.isFull(); i++) {
-                leadership.handleInternal(
-                        (Command) commands.next(), context.getSystem().ignoreRef());
+                leadership.handleInternal(commands.next(), context.getSystem().ignoreRef());
             }
             continueLater();
         } else {

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
@@ -60,7 +61,7 @@ final class InitialStateGate {
     /** @param requestRaftStatus requests Raft's status, which arrives at {@link #onRaftStatus} */
     InitialStateGate(
             ReplicaSetup setup,
-            Object behavior,
+            StateMachine<?, ?, ?> machine,
             ActorContext<ReplicaInput> context,
             ActorRef<RaftInput> raft,
             Runnable requestRaftStatus,
@@ -70,10 +71,11 @@ final class InitialStateGate {
         this.context = context;
         this.raft = raft;
         this.requestRaftStatus = requestRaftStatus;
-        if (behavior instanceof NestedBehaviorHost host && host.inheritsState()) {
+        Optional<CompletionStage<?>> inherited = machine.load();
+        if (inherited.isPresent()) {
             isClosed = true;
             ActorRef<ReplicaInput> self = context.getSelf();
-            host.inheritedState().thenAccept(state -> self.tell(new ReplicaInput.StateInherited(state)));
+            inherited.get().thenAccept(state -> self.tell(new ReplicaInput.StateInherited(state)));
             scheduleCheck();
         }
     }

@@ -21,21 +21,16 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.EffectFactory;
-import org.uitto.replicated.Inside;
-import org.uitto.replicated.LineageAware;
-import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.behavior.CodeChecksum;
-import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
-import org.uitto.replicated.internal.behavior.InterceptedBehavior;
-import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateComparison.ComparisonSetup;
 import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.MemoryReport;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
@@ -99,7 +94,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         implements StateMachineNotification.Handler<Behavior<ReplicaInput>> {
     private final ReplicaSetup setup;
     private final Runnable onSelfStop;
-    private final ReplicatedBehavior<Command, Event, State> behavior;
+    private final StateMachine<Command, Event, State> machine;
     private final ValueCodec codec;
     private final ReplyBatcher replies;
     private final EventAndReplySizeLimits limits;
@@ -117,7 +112,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private final SignalDispatcher<State> signals;
     private final StateComparison comparison;
     private final StateRepair repair;
-    private final ClockCorrection<Command> clockCorrection;
+    private final ClockCorrection<Command, State> clockCorrection;
     private final StatusReporter<Event, State> statuses;
     private final InitialStateGate gate;
     private final GroupMemoryLimit memory;
@@ -131,19 +126,24 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         super(context);
         this.setup = setup;
         this.onSelfStop = onSelfStop;
-        this.behavior = DefensiveCopyBehavior.of(own, MutableStateCopier.sampling(context.getSystem()));
+        this.memory = new GroupMemoryLimit(
+                setup.self(),
+                context,
+                scheduler,
+                this::leaderContact,
+                setup.consistencyCheck().network());
+        this.machine = StateMachineDefinition.of(own)
+                .create(new StateMachineContext(
+                        context.getSystem(),
+                        setup.clock(),
+                        setup.version()::get,
+                        memory::isReached,
+                        this::isStateTrusted,
+                        null));
         this.codec = new ValueCodec(context.getSystem());
-        this.applied = new CommittedState<>(
-                Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::logOmission);
-        if (behavior instanceof NestedBehaviorHost host) {
-            connect(host);
-        }
-        if (own instanceof ProtocolVersionAware aware) {
-            aware.useProtocolVersion(setup.version()::get);
-        }
-        this.timers = new RunningTimers<>(
-                state -> Inside.timers(behavior, state), scheduler, setup.clock(), context.getLog());
-        this.signals = new SignalDispatcher<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
+        this.applied = new CommittedState<>(machine, codec, this::logOmission);
+        this.timers = new RunningTimers<>(machine.lifecycle()::timers, scheduler, setup.clock(), context.getLog());
+        this.signals = new SignalDispatcher<>(machine.lifecycle(), timers, applied, context.getLog());
 
         Runnable overloaded =
                 OverloadCounters.of(context, setup.consistencyCheck().group().value());
@@ -158,14 +158,6 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         CommandTracing tracing = CommandTracing.of(context.getSystem());
         this.commands = new CommandEndpoint<>(setup, raft, codec, replies, this::holdsCommands, tracing, limits);
         this.clockCorrection = newClockCorrection(context, scheduler);
-        this.memory = new GroupMemoryLimit(
-                setup.self(),
-                own,
-                context,
-                scheduler,
-                codec,
-                this::leaderContact,
-                setup.consistencyCheck().network());
         applied.checkRoomWith(memory::requireRoom);
 
         this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
@@ -178,25 +170,19 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.outdatedLeader = new OldVersionLeaderStepDown(setup.self(), applied, raft, context);
         this.repair = newStateRepair(context);
         Runnable requestRaftStatus = () -> raft.tell(new GetStatus(raftStatus));
-        this.gate = new InitialStateGate(setup, behavior, context, raft, requestRaftStatus, snapshots);
+        this.gate = new InitialStateGate(setup, machine, context, raft, requestRaftStatus, snapshots);
         this.reads = newReadEndpoint(overloaded);
         this.statuses =
                 new StatusReporter<>(context, requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory);
-        this.comparison = new StateComparison(setup.self(), comparisonSetup(own, requestRaftStatus), applied, context);
+        this.comparison = new StateComparison(setup.self(), comparisonSetup(requestRaftStatus), applied, context);
 
         ActorRef<ReplicaInput> self = context.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new ChunkingEnabled()));
         context.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
     }
 
-    /** Gives the host of entities the clock and the protocol version of this replica. */
-    private void connect(NestedBehaviorHost host) {
-        host.useClock(setup.clock());
-        host.useVersion(setup.version());
-        applied.attachHost(host, setup.version());
-        if (!(behavior instanceof InterceptedBehavior)) { // The testkit reports the failure of an entity instead.
-            host.failures().ifPresent(NestedBehaviorHost.Failures::isolate);
-        }
+    private boolean isStateTrusted() {
+        return applied.skipped().isEmpty() && repair.error().isEmpty();
     }
 
     private ReplyBatcher newReplyBatcher(Runnable overloaded) {
@@ -221,7 +207,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return new ReadEndpoint<>(
                 new WaitingReads<>(
                         applied,
-                        Inside.commandHandler(behavior),
+                        machine::handle,
                         codec,
                         setup.settings(),
                         limits,
@@ -235,21 +221,15 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 raft);
     }
 
-    private ClockCorrection<Command> newClockCorrection(
+    private ClockCorrection<Command, State> newClockCorrection(
             ActorContext<ReplicaInput> context, TimerScheduler<ReplicaInput> scheduler) {
         return new ClockCorrection<>(
-                setup,
-                behavior instanceof NestedBehaviorHost host ? host : null,
-                commands,
-                () -> holdsCommands() || isDisputed(),
-                context,
-                scheduler);
+                setup, machine.lifecycle(), commands, () -> holdsCommands() || isDisputed(), context, scheduler);
     }
 
-    private ComparisonSetup comparisonSetup(ReplicatedBehavior<Command, Event, State> own, Runnable requestRaftStatus) {
+    private ComparisonSetup comparisonSetup(Runnable requestRaftStatus) {
         return new ComparisonSetup(
                 setup.consistencyCheck(),
-                new CodeChecksum(own, applied.state())::checksum,
                 requestRaftStatus,
                 commands::proposeInternal,
                 this::onComparison,
@@ -481,9 +461,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private void passLineageToBehavior(Lineage latest) {
         try {
-            if (behavior instanceof LineageAware aware) {
-                aware.onLineage(latest);
-            }
+            machine.lifecycle().onLineage(latest);
         } catch (Throwable e) {
             getContext()
                     .getLog()
@@ -495,11 +473,6 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         updateLineage();
         events.applied();
         reads.onStateChanged();
-        if (behavior instanceof NestedBehaviorHost host
-                && applied.skipped().isEmpty()
-                && repair.error().isEmpty()) {
-            host.passOn(applied.state());
-        }
     }
 
     /** Logs data that this node's classes cannot represent, once for each omission. */
@@ -709,7 +682,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 this::dispute,
                 () -> setup.version().isAtLeast(ProtocolVersion.FOURTH));
         lineage.giveToBehavior(speculative.lineage());
-        commands.onLeaderReady(new LeaderTermState<>(term, speculative, behavior, parts));
+        commands.onLeaderReady(new LeaderTermState<>(term, speculative, machine, parts));
         updateLineage();
         signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         comparison.leadershipGained(term);

@@ -4,9 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.LogPosition;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
-import org.uitto.replicated.SignalHandler;
+import org.uitto.replicated.internal.machine.Lifecycle;
 import org.uitto.replicated.internal.state.CommittedState;
 
 /**
@@ -14,7 +13,7 @@ import org.uitto.replicated.internal.state.CommittedState;
  * {@code LeadershipGained} are delayed until the entries that they vouch for are applied. Not thread-safe.
  */
 final class SignalDispatcher<State> {
-    private final SignalHandler<State> handler;
+    private final Lifecycle<?, State> lifecycle;
     private final RunningTimers<?, State> timers;
     private final CommittedState<?, State> applied;
     private final Logger log;
@@ -33,11 +32,11 @@ final class SignalDispatcher<State> {
      * @param applied holds the committed state
      */
     SignalDispatcher(
-            SignalHandler<State> handler,
+            Lifecycle<?, State> lifecycle,
             RunningTimers<?, State> timers,
             CommittedState<?, State> applied,
             Logger log) {
-        this.handler = handler;
+        this.lifecycle = lifecycle;
         this.timers = timers;
         this.applied = applied;
         this.log = log;
@@ -104,7 +103,7 @@ final class SignalDispatcher<State> {
 
     private void deliver(ReplicaSignal signal) {
         try {
-            Inside.signal(handler, applied.state(), signal);
+            lifecycle.signal(applied.state(), signal);
         } catch (Throwable e) {
             log.error("The handler of signal {} failed", signal, ApplicationExceptionPolicy.contain(e));
         }

@@ -6,12 +6,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
@@ -19,37 +21,34 @@ import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotBytes;
-import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Inside;
-import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.SchemaHistory;
 import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.erasure.ErasingHost;
 import org.uitto.replicated.internal.erasure.Erasures;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
-import org.uitto.role.internal.AgreedProtocolVersion;
 
 /**
- * The state machine of a replica: applies committed entries to the state and the sessions. A snapshot contains both.
+ * Applies committed entries to the state machine and the sessions of a replica. A snapshot contains both.
  */
 public final class CommittedState<Event, State> {
     private static final byte[] NO_BYTES = {};
 
-    private final EventHandler<State, Event> eventHandler;
-    private final State emptyState;
+    private final StateMachine<?, Event, State> machine;
+    private final EntityAddressing entities;
     private final ValueCodec codec;
     private final Consumer<Omission> omissionListener;
     private final Consumer<Omission> partSkipper = this::skipPart;
@@ -58,10 +57,7 @@ public final class CommittedState<Event, State> {
     /** Events that are deserialized but not applied yet. Empty between calls. */
     private final List<Event> pendingEvents = new ArrayList<>();
 
-    private NestedBehaviorHost.@Nullable Failures failures;
-    private @Nullable ErasingHost erasingHost;
     private Erasures erasures = Erasures.NONE;
-    private AgreedProtocolVersion version = new AgreedProtocolVersion();
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
     private Runnable roomCheck = () -> {};
     private State state;
@@ -84,24 +80,16 @@ public final class CommittedState<Event, State> {
         void applied(byte[] array, int offset, int length);
     }
 
-    /** Creates an empty state machine that does not report skipped data. */
-    public CommittedState(State emptyState, EventHandler<State, Event> eventHandler, ValueCodec codec) {
-        this(emptyState, eventHandler, codec, omission -> {});
-    }
-
     /**
-     * Creates an empty state machine.
+     * Starts with the empty state.
      *
      * @param omissionListener called once for each field, constant or class that this node does not know
      */
     public CommittedState(
-            State emptyState,
-            EventHandler<State, Event> eventHandler,
-            ValueCodec codec,
-            Consumer<Omission> omissionListener) {
-        this.emptyState = emptyState;
-        this.state = emptyState;
-        this.eventHandler = eventHandler;
+            StateMachine<?, Event, State> machine, ValueCodec codec, Consumer<Omission> omissionListener) {
+        this.machine = machine;
+        this.entities = machine.addressing();
+        this.state = machine.emptyState();
         this.codec = codec;
         this.omissionListener = omissionListener;
     }
@@ -109,14 +97,6 @@ public final class CommittedState<Event, State> {
     /** Sets the observer of no-op entries. */
     public void observe(NoOpObserver observer) {
         noOpObserver = observer;
-    }
-
-    /** Attaches the hosting behavior, which is then notified of events before they are applied. */
-    public void attachHost(NestedBehaviorHost hosting, AgreedProtocolVersion agreed) {
-
-        failures = hosting.failures().orElse(null);
-        erasingHost = hosting instanceof ErasingHost erasing ? erasing : null;
-        version = agreed;
     }
 
     /** Sets the check that runs while the data from the disk or a leader's snapshot is loaded. It throws if the heap is exhausted. */
@@ -132,21 +112,34 @@ public final class CommittedState<Event, State> {
     /** Releases the state of a replica that halts for lack of memory. */
     public void discard() {
         markBroken();
-        state = emptyState;
+        state = machine.emptyState();
     }
 
     public FailedEntities failedEntities() {
-        return failures == null ? FailedEntities.NONE : failures.in(state);
+        return machine.inspector().failures(state);
     }
 
     /** Returns whether the state can be compared with that of other replicas, which may run other code. */
     public boolean isComparable() {
-        return skipped.isEmpty() && (failures == null || !failures.retainsEvents(state));
+        return skipped.isEmpty() && (!hasState() || machine.checksum(state).isPresent());
+    }
+
+    /** Returns a task for another thread that computes the checksum of the sessions and the state, which must be comparable and non-null. */
+    public Supplier<StateChecksum> checksum() {
+        StateMachine.Checksum checksum = machine.checksum(state).orElseThrow();
+        byte[] sessionBytes = sessionBytes();
+        return () -> {
+            try {
+                return checksum.compute(sessionBytes);
+            } catch (KryoSerializationException e) {
+                throw new CompletionException(e);
+            }
+        };
     }
 
     /** Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot may be taken. */
     boolean needsLogForFailedEntities() {
-        return failures != null && failures.retainsEvents(state) && !version.isAtLeast(ProtocolVersion.THIRD);
+        return hasState() && machine.snapshot(state).isEmpty();
     }
 
     public State state() {
@@ -156,11 +149,6 @@ public final class CommittedState<Event, State> {
     /** Returns whether the state is non-null. It may be null before the first event. */
     public boolean hasState() {
         return state != null;
-    }
-
-    /** Returns the state, which must be non-null. */
-    Object stateAsValue() {
-        return Objects.requireNonNull(state);
     }
 
     public Sessions sessions() {
@@ -184,7 +172,7 @@ public final class CommittedState<Event, State> {
         } catch (CodecException e) {
             event = placeholder(events, start, writtenAs);
         }
-        return erasingHost == null ? Optional.empty() : event.flatMap(erasingHost::entityOf);
+        return event.flatMap(entities::entityOf);
     }
 
     /** Returns the lineage of the applied entries. */
@@ -261,8 +249,8 @@ public final class CommittedState<Event, State> {
                         Proposed<Event, State> proposed = handler.committed();
                         record(proposed.entry);
                         state = proposed.stateAfter;
-                        if (erasingHost != null) {
-                            Inside.events(proposed.effect).forEach(this::recordIfErasure);
+                        for (Event event : Inside.events(proposed.effect)) {
+                            recordIfErasure(event);
                         }
                     } else {
                         entry.setBuffer(array, offset, length);
@@ -310,7 +298,7 @@ public final class CommittedState<Event, State> {
     }
 
     private void recordIfErasure(Event event) {
-        Erasures next = erasingHost == null || event == null ? erasures : erasures.after(erasingHost, event, index);
+        Erasures next = erasures.after(entities, event, index);
         if (!next.equals(erasures)) {
             erasures = next;
             sessions.excludeRepliesFromSnapshots();
@@ -319,13 +307,7 @@ public final class CommittedState<Event, State> {
 
     private void applyPending() {
 
-        if (eventHandler instanceof DefensiveCopyBehavior.Replaying<State, Event> replaying) {
-            state = replaying.applyAll(state, pendingEvents);
-        } else {
-            for (Event event : pendingEvents) {
-                state = eventHandler.apply(state, event);
-            }
-        }
+        state = machine.apply(state, pendingEvents);
         pendingEvents.clear();
     }
 
@@ -448,15 +430,15 @@ public final class CommittedState<Event, State> {
         }
     }
 
-    /** Offers the host the unreadable value between {@code start} and the position of {@code from}; see {@link ValueCodec} for its layout. */
+    /** Offers the state machine the unreadable value between {@code start} and the position of {@code from}; see {@link ValueCodec} for its layout. */
     private Optional<Object> placeholder(Input from, int start, ClassShapes writtenAs) {
         Input value = new Input(from.getBuffer(), start, from.position() - start);
-        if (failures == null || value.readInt() != codec.kryoIdentifier()) {
+        if (entities.equals(EntityAddressing.NONE) || value.readInt() != codec.kryoIdentifier()) {
             return Optional.empty();
         }
         String manifest = String.valueOf(value.readString());
         return value.readInt() == value.limit() - value.position()
-                ? failures.placeholder(manifest, value, writtenAs)
+                ? entities.placeholder(manifest, value, writtenAs)
                 : Optional.empty();
     }
 
@@ -488,7 +470,7 @@ public final class CommittedState<Event, State> {
      */
     private State after(State before, Optional<Event> event) {
         try {
-            return event.isEmpty() || skipped.isStateless() ? before : eventHandler.apply(before, event.get());
+            return event.isEmpty() || skipped.isStateless() ? before : machine.apply(before, List.of(event.get()));
         } catch (Throwable e) {
             if (!skipped.isBehind()) {
                 throw e;
@@ -502,10 +484,14 @@ public final class CommittedState<Event, State> {
     }
 
     /** Returns the content of a snapshot of the current state, which must be non-null. */
-    public SnapshotCodec.Content content() {
+    SnapshotCodec.Content content() {
+        return new SnapshotCodec.Content(sessionBytes(), machine.snapshot(state).orElseThrow());
+    }
+
+    private byte[] sessionBytes() {
         Output output = new Output(256, -1);
         sessions.write(output);
-        return new SnapshotCodec.Content(output.toBytes(), stateAsValue());
+        return output.toBytes();
     }
 
     /** Returns the schemas of the events in the term of {@link #index()}. */
@@ -514,13 +500,11 @@ public final class CommittedState<Event, State> {
     }
 
     /** Replaces the empty state with one that the group has inherited. No entry may have been applied. */
-    @SuppressWarnings("unchecked")
     public void inherit(Object inherited) {
-        state = (State) (failures == null ? inherited : failures.restored(inherited));
+        state = machine.restore(inherited);
     }
 
     /** Replaces the state and the sessions with those of a snapshot at {@code position}. */
-    @SuppressWarnings("unchecked")
     public void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {
         SnapshotCodec layout = new SnapshotCodec(codec);
         SnapshotCodec.Opened snapshot = layout.open(bytes);
@@ -545,14 +529,11 @@ public final class CommittedState<Event, State> {
                     : Extent.PARTS; // An unknown class means that whole events are missing.
             skip(codec.canRepresent(omission) ? Extent.STATE : missing, omission);
         }
-        state = emptyState; // Releases the old state first, because two may not fit into memory.
+        state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
         try {
-            state = (State) layout.readState(snapshot.beforeEachRead(roomCheck), partSkipper);
+            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), partSkipper));
         } catch (CodecException e) {
             skip(Extent.STATE, unknownIn(e, index));
-        }
-        if (failures != null) {
-            state = (State) failures.restored(state);
         }
     }
 

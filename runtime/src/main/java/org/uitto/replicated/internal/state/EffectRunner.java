@@ -19,8 +19,8 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.behavior.HeldReplies;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -65,7 +65,7 @@ final class EffectRunner<Event, State> {
 
     private final ReplyBatcher replies;
     private final DeliveryTracker deliveries;
-    private final @Nullable NestedBehaviorHost host;
+    private final EntityAddressing entities;
     private final Supplier<Logger> log;
     private final Map<Integer, EffectQueue> queues = new HashMap<>();
     private final Set<EffectQueue> blocked = new LinkedHashSet<>();
@@ -73,11 +73,10 @@ final class EffectRunner<Event, State> {
     private long stepCount;
     private boolean stopRequested;
 
-    EffectRunner(
-            ReplyBatcher replies, DeliveryTracker deliveries, @Nullable NestedBehaviorHost host, Supplier<Logger> log) {
+    EffectRunner(ReplyBatcher replies, DeliveryTracker deliveries, EntityAddressing entities, Supplier<Logger> log) {
         this.replies = replies;
         this.deliveries = deliveries;
-        this.host = host;
+        this.entities = entities;
         this.log = log;
     }
 
@@ -199,7 +198,7 @@ final class EffectRunner<Event, State> {
     /** Returns whether the events may put the command's ask into the state, where the side effects of later commands can reach it. */
     private boolean mayStoreAsk(HandledCommand<Event, State> handled) {
         for (Event event : Inside.events(handled.effect)) {
-            if (HeldReplies.declaresRef(host == null ? event : host.unwrapEvent(event))) {
+            if (HeldReplies.declaresRef(entities.unwrap(event))) {
                 return handled.origin.header().acknowledges()
                         && handled.origin.replyTo().filter(ReplyTargets::isAsk).isPresent();
             }

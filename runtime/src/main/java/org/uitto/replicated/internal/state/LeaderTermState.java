@@ -20,21 +20,15 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.log.EntryKind;
 import org.uitto.log.Payloads;
-import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
-import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
-import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
-import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
-import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.erasure.ErasingHost;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -108,17 +102,13 @@ public final class LeaderTermState<Command, Event, State> {
     private static final int MAX_LOGGED_RESULT_BYTES = 256 * 1024;
 
     private final long term;
-    private final CommandHandler<Command, Event, State> commandHandler;
-    private final EventHandler<State, Event> eventHandler;
-    private final @Nullable NestedBehaviorHost host;
-    private final @Nullable MutableStateCopier guard;
+    private final StateMachine<Command, Event, State> machine;
+    private final EntityAddressing entities;
     private final LeadershipSetup setup;
     private final ReplyBatcher replies;
     private final Deduplicator deduplicator;
     private final EffectRunner<Event, State> effects;
     private final RejectedCommandLogger rejections;
-    private final EventAndStateRoundTripCheck roundTrips;
-    private final @Nullable ErasingHost erasingHost;
     private final CommandEntryWriter entries;
     private final DeliveryTracker deliveries;
     private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
@@ -146,24 +136,20 @@ public final class LeaderTermState<Command, Event, State> {
     public LeaderTermState(
             long term,
             SpeculativeState<State> uncommitted,
-            ReplicatedBehavior<Command, Event, State> behavior,
+            StateMachine<Command, Event, State> machine,
             LeadershipSetup setup) {
         this.term = term;
         this.speculative = uncommitted.state();
         this.timeMillis = uncommitted.timeMillis();
-        this.commandHandler = Inside.commandHandler(behavior);
-        this.eventHandler = Inside.eventHandler(behavior);
-        this.host = behavior instanceof NestedBehaviorHost hosting ? hosting : null;
-        this.guard = behavior instanceof DefensiveCopyBehavior<?, ?, ?> guarded ? guarded.guard() : null;
+        this.machine = machine;
+        this.entities = machine.addressing();
         this.setup = setup;
         this.replies = setup.replies();
         this.deduplicator = new Deduplicator(
                 setup.sessions(), replies, this::unansweredKeys, this::ownerOf, setup.hasFourthVersion());
-        this.erasingHost = behavior instanceof ErasingHost erasing ? erasing : null;
         this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
         this.deliveries = new DeliveryTracker(term, replies, setup.context());
-        this.effects = new EffectRunner<>(replies, deliveries, host, setup.context()::getLog);
-        this.roundTrips = new EventAndStateRoundTripCheck(setup.codec().system(), false, () -> timeMillis);
+        this.effects = new EffectRunner<>(replies, deliveries, entities, setup.context()::getLog);
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
     }
 
@@ -310,7 +296,7 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     private boolean holdsTooManyCopies() {
-        return guard != null && guard.isMemoryExhaustedBy(waiting.count() + effects.blockedCount());
+        return machine.inspector().isMemoryExhaustedBy(waiting.count() + effects.blockedCount());
     }
 
     /**
@@ -328,17 +314,13 @@ public final class LeaderTermState<Command, Event, State> {
                     null,
                     new CommandOrigin(ignoreRef, header, number, Optional.empty(), true),
                     command,
-                    entityOf(command));
+                    entities.addresseeOf(command));
         }
     }
 
     /** Announces the next batch of commands. */
     public void beginBatch() {
         deduplicator.beginBatch();
-    }
-
-    private @Nullable String entityOf(Object command) {
-        return host == null ? null : host.addresseeOf(command);
     }
 
     /**
@@ -349,7 +331,7 @@ public final class LeaderTermState<Command, Event, State> {
      */
     @SuppressWarnings("unchecked")
     public boolean handle(LeaderSession session, CommandOrigin origin, Object command) {
-        String entityId = entityOf(command);
+        String entityId = entities.addresseeOf(command);
         boolean mustWait = session.mustWait(origin.number());
         if (!mustWait && deduplicator.isDuplicate(session, origin)) {
             if (!session.hasPassed(origin.number()) && EffectRunner.isTracked(origin)) {
@@ -391,7 +373,7 @@ public final class LeaderTermState<Command, Event, State> {
             @Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
         String rejection;
         try {
-            Effect<Event, State> effect = commandHandler.apply(speculative, command);
+            Effect<Event, State> effect = machine.handle(speculative, command);
             if (!Inside.events(effect).isEmpty()) {
                 return propose(session, origin, entityId, effect, command);
             } else if (session == null || !EffectRunner.hasSideEffects(origin, effect)) {
@@ -534,14 +516,16 @@ public final class LeaderTermState<Command, Event, State> {
         List<Event> events = Inside.events(effect);
         State after = speculative;
         for (Event event : events) {
-            after = eventHandler.apply(after, event);
+            after = machine.speculate(after, event);
             if (after == null) { // A null state could be written to a snapshot, but not read back.
                 throw new IllegalStateException("The event handler returned null for "
                         + event.getClass().getName() + "; the state after an event must not be null");
             }
         }
         Optional<String> lackOfMemory =
-                setup.memory() == null ? Optional.empty() : setup.memory().rejection(speculative, events, after);
+                setup.memory() == null || !setup.memory().isReached()
+                        ? Optional.empty()
+                        : setup.memory().rejection(machine.inspector().growth(speculative, events, after));
         if (lackOfMemory.isPresent()) {
             reject(session, origin, entityId, lackOfMemory.get());
             return true;
@@ -560,12 +544,10 @@ public final class LeaderTermState<Command, Event, State> {
                     "Its events and its reply have " + entries.lengthBytes() + " bytes or more; " + limit.inWords());
             return true;
         }
-        if (host == null) { // A host checks the values of its entities.
-            roundTrips.require(events, after);
-        }
+        machine.inspector().requireRoundTrip(events, after);
         speculative = after;
         for (Event event : events) {
-            if (erasingHost != null && erasingHost.impactOf(event) != ErasingHost.Impact.NONE) {
+            if (entities.impactOf(event) != EntityAddressing.Impact.NONE) {
                 deduplicator.onErasure();
             }
         }

@@ -28,7 +28,7 @@ import org.uitto.replicated.internal.session.Sessions;
  * preceded by serializer id, manifest and length (4 bytes); the {@link EntryMetadata}. A state of 2 GiB or more has the
  * length -1, and its real length (8 bytes) follows the metadata. Not thread-safe.
  */
-public final class SnapshotCodec {
+final class SnapshotCodec {
     private static final int LENGTH_AT_THE_END = -1;
     private static final int HEADER_BUFFER_BYTES = 4 << 10;
 
@@ -40,7 +40,7 @@ public final class SnapshotCodec {
 
     /** The content of a snapshot. It never changes, so another thread can write it. */
     @SuppressWarnings("ArrayRecordComponent")
-    public // Never compared.
+    // Never compared.
     record Content(byte[] sessions, Object state) {}
 
     /**

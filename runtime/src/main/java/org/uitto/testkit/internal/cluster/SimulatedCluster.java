@@ -35,10 +35,10 @@ import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -251,7 +251,7 @@ public final class SimulatedCluster {
         Optional<NodeInvariants> checker = Optional.ofNullable(checkers.get(id));
         AgreedProtocolVersion version = startsUpgraded
                 ? new AgreedProtocolVersion(ProtocolVersion.PRESENT)
-                : NestedBehaviorHost.versionFor(behavior);
+                : new AgreedProtocolVersion(StateMachineDefinition.of(behavior).initialVersion());
         agreedVersions.put(id, version);
         ReplicaSetup setup = new ReplicaSetup(
                 id,

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -18,10 +19,9 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
-import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
-import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
+import org.uitto.replicated.internal.machine.InterceptedBehavior;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.CommandGenerator;
 import org.uitto.testkit.Coverage;
@@ -139,8 +139,7 @@ final class TestKitRun<Command, Event, State> {
 
     /** Returns the name of the application's class, also if the behavior hosts entities. */
     private static String nameOf(ReplicatedBehavior<?, ?, ?> behavior) {
-        List<Class<?>> hosted = behavior instanceof NestedBehaviorHost host ? host.hostedClasses() : List.of();
-        Class<?> type = hosted.isEmpty() ? behavior.getClass() : hosted.get(0);
+        Class<?> type = StateMachineDefinition.of(behavior).behaviorClass();
         return type.isAnonymousClass() ? type.getName() : type.getSimpleName();
     }
 
@@ -249,16 +248,7 @@ final class TestKitRun<Command, Event, State> {
     }
 
     private void start(NodeId node) {
-        ReplicatedBehavior<Command, Event, State> behavior = newBehavior();
-        MutableStateCopier guard = (behavior instanceof NestedBehaviorHost host
-                        ? host.guard()
-                        : Optional.<MutableStateCopier>empty())
-                .orElseGet(() -> MutableStateCopier.exact(system.system()));
-        if (settings.checksHandlers()) {
-            guard.reportTo(checker.listener(settings.checks() == HandlerChecks.MUTABLE_STATE_ALLOWED));
-        }
-        cluster.start(
-                node, new InterceptedBehavior<>(DefensiveCopyBehavior.of(behavior, guard), new NodeHandlerHook(node)));
+        cluster.start(node, new InterceptedBehavior<>(newBehavior(), new NodeHandlerHook(node)));
     }
 
     private void startClient(int number) {
@@ -398,6 +388,13 @@ final class TestKitRun<Command, Event, State> {
 
         NodeHandlerHook(NodeId node) {
             this.node = node;
+        }
+
+        @Override
+        public MutableStateCopier.@Nullable Listener changes() {
+            return settings.checksHandlers()
+                    ? checker.listener(settings.checks() == HandlerChecks.MUTABLE_STATE_ALLOWED)
+                    : null;
         }
 
         @Override

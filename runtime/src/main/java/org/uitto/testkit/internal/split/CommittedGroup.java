@@ -24,8 +24,14 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
@@ -56,7 +62,7 @@ final class CommittedGroup {
     private final Violations violations;
     private final KryoCodec codec;
     private final RaftInvariants raft;
-    private final CommittedState<EntityEvent, CommittedGroup> log;
+    private final CommittedState<EntityEvent, Integer> log;
     private final BitSet slices = new BitSet(EntityTypeKey.SLICES);
 
     /** By log index. Empty until the group has an initial state. */
@@ -78,13 +84,29 @@ final class CommittedGroup {
         this.codec = KryoCodec.get(system);
         this.raft = new RaftInvariants(
                 initial, violation -> violations.world().fail(new AssertionError(id + ": " + violation, violation)));
+        var reader = new ReplicatedBehavior<Object, EntityEvent, Integer>() {
+            @Override
+            protected Integer emptyState() {
+                return 0;
+            }
+
+            @Override
+            protected CommandHandler<Object, EntityEvent, Integer> commandHandler() {
+                return (state, command) -> Effect().none();
+            }
+
+            @Override
+            protected EventHandler<Integer, EntityEvent> eventHandler() {
+                return (state, event) -> {
+                    listener.accept(CommittedGroup.this, event);
+                    return state;
+                };
+            }
+        };
         this.log = new CommittedState<>(
-                this,
-                (group, event) -> {
-                    listener.accept(group, event);
-                    return group;
-                },
-                new ValueCodec(system));
+                StateMachineDefinition.of(reader).create(StateMachineContext.standalone(system, () -> 0)),
+                new ValueCodec(system),
+                omission -> {});
     }
 
     int number() {

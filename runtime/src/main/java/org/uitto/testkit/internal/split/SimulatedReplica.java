@@ -28,11 +28,11 @@ import org.uitto.node.Members;
 import org.uitto.node.NodeHub;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.InterceptedBehavior;
-import org.uitto.replicated.internal.behavior.NestedBehaviorHost;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
+import org.uitto.replicated.internal.machine.InterceptedBehavior;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.replica.Replica;
 import org.uitto.replicated.internal.replica.ReplicaSetup;
@@ -89,8 +89,9 @@ final class SimulatedReplica {
         this.contacts = new GroupContacts(new Members(cluster.system().name(), configured));
         contacts.heardFrom(self, address);
         ReplicatedBehavior<?, ?, ?> behavior = definition.factory().get();
-        this.version = NestedBehaviorHost.versionFor(behavior);
-        boolean inheritsState = behavior instanceof NestedBehaviorHost host && host.inheritsState();
+        this.version =
+                new AgreedProtocolVersion(StateMachineDefinition.of(behavior).initialVersion());
+        boolean inheritsState = StateMachineDefinition.of(behavior).inheritsState();
         this.removal = new RemovalObserver(cluster.system(), self, this::stopForRestart);
         NodeInvariants checker = group.raft().watch(self);
         ReplicaSetup setup = new ReplicaSetup(

@@ -7,7 +7,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.internal.behavior.InterceptedBehavior;
+import org.uitto.replicated.internal.machine.InterceptedBehavior;
 
 /**
  * Injects state divergence: a chosen replica skips one event, as after a memory error. The log shows no trace of it.

@@ -137,7 +137,7 @@ class DefensiveCopyBehaviorTest {
     private static final class Subject<S> {
         final Scripted<S> own = new Scripted<>();
         final MutableStateCopier guard = MutableStateCopier.sampling(KIT.system());
-        final ReplicatedBehavior<Command<S>, Change<S>, S> guarded = DefensiveCopyBehavior.of(own, guard);
+        final DefensiveCopyBehavior<Command<S>, Change<S>, S> guarded = DefensiveCopyBehavior.of(own, guard);
 
         S beginWith(S constant) {
             own.empty = Optional.of(constant);
@@ -432,10 +432,8 @@ class DefensiveCopyBehaviorTest {
             given.add(list);
             list.add(number);
         };
-        var handler = (DefensiveCopyBehavior.Replaying<List<Integer>, Change<List<Integer>>>)
-                Inside.eventHandler(subject.guarded);
 
-        List<Integer> after = handler.applyAll(state, Collections.nCopies(100, list -> add.accept(list, 1)));
+        List<Integer> after = subject.guarded.applyAll(state, Collections.nCopies(100, list -> add.accept(list, 1)));
 
         assertEquals(5_100, after.size());
         assertEquals(large(), state);

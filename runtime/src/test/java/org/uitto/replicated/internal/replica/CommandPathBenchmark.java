@@ -39,6 +39,9 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
@@ -108,7 +111,8 @@ public class CommandPathBenchmark {
                 throw new AssertionError(failure);
             });
     private final ActorContext<ReplicaInput> context = stubContext();
-    private final Tally tally = new Tally();
+    private final StateMachine<Words.Say, Words.Said, Long> machine = StateMachineDefinition.of(new Tally())
+            .create(StateMachineContext.standalone(kit.system(), () -> TIME_MILLIS));
     private final Words.Say command = new Words.Say("w".repeat(100), asker);
     private final EntryBatch opening = new EntryBatch(
             new LogPosition(1, SESSION),
@@ -174,7 +178,7 @@ public class CommandPathBenchmark {
         LeaderTermState<Words.Say, Words.Said, Long> leadership = new LeaderTermState<>(
                 1,
                 new SpeculativeState<>(0L, TIME_MILLIS, Lineage.UNKNOWN),
-                tally,
+                machine,
                 new LeadershipSetup(
                         codec,
                         settings,
@@ -208,7 +212,7 @@ public class CommandPathBenchmark {
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object apply() throws CodecException {
-        CommittedState<Words.Said, Long> applied = new CommittedState<>(0L, tally.eventHandler(), codec);
+        CommittedState<Words.Said, Long> applied = new CommittedState<>(machine, codec, omission -> {});
         applied.apply(opening, null);
         applied.apply(entries, null);
         return Optional.of(applied.state()).filter(count -> count == BATCH).orElseThrow();

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.behavior;
+package org.uitto.replicated.internal.machine;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +8,6 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -19,8 +18,9 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.ReplicatedBehavior;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.replicated.internal.codec.ChecksumOutput;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
 /**
  * Computes a checksum of the code that determines a state: the classes of the behavior and of its state. During a
@@ -43,22 +43,21 @@ public final class CodeChecksum {
 
     private final List<Class<?>> roots;
 
-    public CodeChecksum(ReplicatedBehavior<?, ?, ?> behavior, @Nullable Object emptyState) {
-        List<Class<?>> all = new ArrayList<>();
-        all.add(behavior.getClass());
-        if (emptyState != null) {
-            all.add(emptyState.getClass());
-        }
-        if (behavior instanceof NestedBehaviorHost host) {
-            all.addAll(host.hostedClasses());
-        }
-        this.roots = List.copyOf(all);
+    /** @param roots the class of the behavior, and then the other classes that determine the state */
+    public CodeChecksum(List<Class<?>> roots) {
+        this.roots = List.copyOf(roots);
+    }
+
+    /** Returns the checksum of {@code state}, which is comparable only between nodes with the same code. */
+    public StateMachine.Checksum of(ActorSystem<?> system, Object state) {
+        return sessions -> new StateChecksum(
+                ChecksumOutput.of(system, sessions, state), checksum() + ChecksumOutput.method(system, state));
     }
 
     /**
      * Returns the checksum, which is the same on every node for the same code. The first call reads all class files.
      */
-    public String checksum() {
+    private String checksum() {
         return CACHE.get(roots.get(0)).computeIfAbsent(roots, missing -> FORMAT + checksumOf(all()));
     }
 

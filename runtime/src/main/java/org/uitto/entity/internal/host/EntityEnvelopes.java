@@ -1,0 +1,68 @@
+package org.uitto.entity.internal.host;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityCommand.Ring;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.internal.storage.EntitiesSerializer;
+import org.uitto.entity.internal.storage.NumberedEventSerializer;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+
+/** Reads the entity ids in the commands and events of a group. */
+enum EntityEnvelopes implements EntityAddressing {
+    INSTANCE;
+
+    @Override
+    public @Nullable String addresseeOf(Object command) {
+        if (command instanceof ShardingEnvelope<?> envelope) {
+            return envelope.entityId();
+        }
+        return command instanceof Ring<?> fired ? fired.entityId() : null;
+    }
+
+    @Override
+    public Optional<String> entityOf(Object event) {
+        return event instanceof EntityEvent own && !own.entityId().isEmpty()
+                ? Optional.of(own.entityId())
+                : Optional.empty();
+    }
+
+    @Override
+    public Object unwrap(Object event) {
+        return event instanceof Happened happened ? happened.event() : event;
+    }
+
+    @Override
+    public Impact impactOf(Object event) {
+        if (event instanceof EntityEvent.Erased) {
+            return Impact.ERASES;
+        } else if (event instanceof EntityEvent.HandoverErased) {
+            return Impact.ERASES_EXCEPT_COPY;
+        }
+        return event instanceof EntityEvent.SlicesReleased ? Impact.DROPS_COPIES : Impact.NONE;
+    }
+
+    /** The record layout of {@link Happened} is the number of its components, the entity id, and the event with its class id. */
+    @Override
+    public Optional<Object> placeholder(String manifest, Input event, ClassShapes writtenAs) {
+        if (!manifest.equals(Integer.toString(EntitiesSerializer.HAPPENED)) || event.readVarInt(true) != 2) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(event.readString()).map(id -> new Happened(id, unread(event, writtenAs)));
+    }
+
+    /** Returns the rest of {@code event} as a {@link StoredValue}, inside its metadata if it has any. */
+    private static Object unread(Input event, ClassShapes writtenAs) {
+        int start = event.position();
+        if (event.readVarInt(true) - 1 == EntitiesSerializer.NUMBERED_EVENT) {
+            return NumberedEventSerializer.read(event, () -> StoredValue.ofRemaining(event, writtenAs));
+        }
+        event.setPosition(start);
+        return StoredValue.ofRemaining(event, writtenAs);
+    }
+}

@@ -1,0 +1,267 @@
+package org.uitto.entity.internal.host;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityCommand.Count;
+import org.uitto.entity.EntityCommand.Delete;
+import org.uitto.entity.EntityCommand.ForgetImport;
+import org.uitto.entity.EntityCommand.GetGroups;
+import org.uitto.entity.EntityCommand.Import;
+import org.uitto.entity.EntityCommand.ListIds;
+import org.uitto.entity.EntityCommand.Ring;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.Deleted;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.split.SplitHandler;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.SplitState;
+import org.uitto.entity.internal.timers.EntityTimers;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.machine.CodeChecksum;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Lifecycle;
+import org.uitto.replicated.internal.machine.StateInspector;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.memory.HeapMonitor;
+
+/**
+ * The state machine of a group that hosts all entities of a type, or those of some of its slices. It dispatches each command
+ * and event to the entity concerned, whose handlers see only its own state.
+ */
+final class EntityStateMachine<Command>
+        implements StateMachine<EntityCommand<Command>, EntityEvent, EntityTable>,
+                Lifecycle<EntityCommand<Command>, EntityTable>,
+                StateInspector<EntityTable> {
+    private final EntityHost<Command> definition;
+    private final StateMachineContext context;
+    private final EntityTypeKey<Command> key;
+    private final EntityHostParameters setup;
+    private final KryoCodec codec;
+    private final EffectFactory<EntityEvent, EntityTable> effects;
+    private final EntityEventHandler<Command> events;
+    private final GroupCount groupCount;
+    private final EntityInvoker<Command> invoker;
+    private final EntityTimers<Command> timers;
+    private final EntityImporter<Command> importer;
+    private final SplitHandler splits;
+    private final CodeChecksum code;
+
+    /** The split state that was last passed to the handovers. */
+    private @Nullable SplitState passedOn;
+
+    EntityStateMachine(EntityHost<Command> definition, StateMachineContext context) {
+        this.definition = definition;
+        this.context = context;
+        this.key = definition.key;
+        this.setup = definition.setup;
+        this.codec = KryoCodec.get(context.system());
+        this.effects = definition.Effect();
+        MutableStateCopier guard = MutableStateCopier.ofEntities(codec);
+        guard.reportTo(context.changes());
+        var active = new ActiveEntityCache<>(key, definition.behaviors, codec, guard, definition.maxActiveCount);
+        active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
+        this.events = new EntityEventHandler<>(key, codec, active);
+        this.groupCount = new GroupCount(setup, effects);
+        this.invoker = new EntityInvoker<>(
+                context.system(), key, events, groupCount, context.clock(), context::hasThirdVersion);
+        this.timers = new EntityTimers<>(key, invoker::startForTimer, effects, context.clock());
+        this.importer = new EntityImporter<>(key, invoker, effects);
+        this.splits = new SplitHandler(key, effects, context::hasThirdVersion);
+        List<Class<?>> classes = new ArrayList<>(List.of(EntityStateMachine.class, EntityTable.class));
+        classes.addAll(definition.hostedClasses);
+        this.code = new CodeChecksum(classes);
+    }
+
+    @Override
+    public EntityTable emptyState() {
+        return definition.emptyState();
+    }
+
+    @Override
+    public Optional<CompletionStage<?>> load() {
+        return definition.inheritsState()
+                ? Optional.of(setup.handovers()
+                        .initialStateOf(Objects.requireNonNull(setup.range()).number()))
+                : Optional.empty();
+    }
+
+    @Override
+    public Effect<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
+        Effect<EntityEvent, EntityTable> effect = dispatch(entities, command);
+        if (!context.hasThirdVersion()
+                && definition.thirdVersionReason.isPresent()
+                && !Inside.events(effect).isEmpty()) {
+            throw new IllegalStateException("Entity type " + key.name() + " needs protocol version 3, because "
+                    + definition.thirdVersionReason.get()
+                    + ". Its group has an earlier version, so nothing was persisted."
+                    + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
+        }
+        return effect;
+    }
+
+    private Effect<EntityEvent, EntityTable> dispatch(EntityTable entities, EntityCommand<Command> command) {
+        if (command instanceof ShardingEnvelope<Command> envelope) {
+            String id = envelope.entityId();
+            if (setup.usage() != null) {
+                setup.usage().onCommand(key.sliceOf(id));
+            }
+            return invoker.start(entities, id, entities.findOwned(key, id)).handle(envelope.message());
+        } else if (command instanceof Ring<Command> fired) {
+            return fired.entityId().equals(GroupCount.TIMER_ID)
+                    ? groupCount.onTimer(entities)
+                    : timers.onTimer(entities, fired);
+        } else if (command instanceof Delete<Command> delete) {
+            String id = delete.entityId();
+            return entities.findOwned(key, id) == null
+                    ? effects.reply(delete.replyTo(), false)
+                    : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> true);
+        } else if (command instanceof EntityCommand.Erase<Command> erase) {
+            return onErase(entities, erase);
+        } else if (command instanceof Count<Command> count) {
+            splits.requireUnsplit(entities);
+            return effects.reply(count.replyTo(), entities.count());
+        } else if (command instanceof GetGroups<Command> query) {
+            splits.requireInitialLayout(entities);
+            return groupCount.onQuery(entities, query);
+        } else if (command instanceof Import<Command> batch) {
+            return importer.onImport(entities, batch, context.hasThirdVersion());
+        } else if (command instanceof ForgetImport<Command> forget) {
+            entities.findOwned(key, forget.entityId()); // Rejects an entity of another group.
+            return importer.onForget(forget);
+        } else if (command instanceof SplitCommand<Command> split) {
+            return splits.handle(entities, split);
+        }
+        splits.requireUnsplit(entities);
+        ListIds<Command> list = (ListIds<Command>) command;
+        int slice = list.after().map(key::sliceOf).orElse(0);
+        return effects.reply(list.replyTo(), entities.page(slice, EntityTypeKey.SLICES, list.after(), list.limit()));
+    }
+
+    private Effect<EntityEvent, EntityTable> onErase(EntityTable entities, EntityCommand.Erase<Command> erase) {
+        String id = erase.entityId();
+        entities.findOwned(key, id); // Rejects an entity of another group.
+        return context.hasThirdVersion()
+                ? effects.persist(List.of(new Deleted(id), new EntityEvent.Erased(id)))
+                        .thenReply(erase.replyTo(), after -> true)
+                : effects.reply(erase.replyTo(), false);
+    }
+
+    @Override
+    public EntityTable speculate(EntityTable entities, EntityEvent event) {
+        return events.speculate(entities, event);
+    }
+
+    @Override
+    public EntityTable apply(EntityTable entities, List<EntityEvent> logged) {
+        EntityTable after = entities;
+        for (EntityEvent event : logged) {
+            after = events.apply(after, event);
+        }
+        return after;
+    }
+
+    /** Only protocol version 3 has a format for the events that failed entities retain. */
+    @Override
+    public Optional<Object> snapshot(EntityTable entities) {
+        return entities.failedCount() == 0 || context.hasThirdVersion() ? Optional.of(entities) : Optional.empty();
+    }
+
+    @Override
+    public EntityTable restore(Object snapshot) {
+        return events.failures().restored((EntityTable) snapshot);
+    }
+
+    @Override
+    public Optional<Checksum> checksum(EntityTable entities) {
+        return entities.failedCount() == 0 ? Optional.of(code.of(context.system(), entities)) : Optional.empty();
+    }
+
+    @Override
+    public Lifecycle<EntityCommand<Command>, EntityTable> lifecycle() {
+        return this;
+    }
+
+    @Override
+    public StateInspector<EntityTable> inspector() {
+        return this;
+    }
+
+    @Override
+    public EntityAddressing addressing() {
+        return EntityEnvelopes.INSTANCE;
+    }
+
+    @Override
+    public void signal(EntityTable entities, ReplicaSignal signal) {
+        if (signal instanceof ReplicaSignal.LeadershipGained gained) {
+            onLeadership(gained.term());
+        } else if (signal instanceof ReplicaSignal.LeadershipLost) {
+            onLeadership(0);
+        } else {
+            if (signal instanceof ReplicaSignal.Applied
+                    && context.isStateTrusted().getAsBoolean()) {
+                passOn(entities);
+            }
+            groupCount.onCommitted(entities);
+        }
+    }
+
+    private void onLeadership(long term) {
+        invoker.onLeadership(term);
+        timers.onLeadershipChanged();
+        setup.onLeadership().accept(term > 0);
+    }
+
+    /** Offers the committed state to the splits of this node. */
+    @SuppressWarnings("ReferenceEquality") // Comparing the entities of a handover would be slow.
+    private void passOn(EntityTable entities) {
+        if (setup.usage() != null) {
+            setup.usage().onCommitted(entities);
+        }
+        if (entities.splitState() != passedOn) {
+            passedOn = entities.splitState();
+            setup.handovers().update(entities);
+        }
+    }
+
+    @Override
+    public Timers<EntityCommand<Command>> timers(EntityTable entities) {
+        return timers.addNext(groupCount.timers(entities), entities);
+    }
+
+    @Override
+    public Iterator<EntityCommand<Command>> timerCorrections(EntityTable entities) {
+        return timers.corrections(entities);
+    }
+
+    @Override
+    public void requireRoundTrip(List<?> persisted, EntityTable after) {
+        // The invoker has checked the event and the state of the one entity.
+    }
+
+    @Override
+    public int growth(EntityTable before, List<?> persisted, EntityTable after) {
+        return EntityGrowth.of(key, codec, before, persisted, after);
+    }
+
+    @Override
+    public FailedEntities failures(EntityTable entities) {
+        return events.failures().in(entities);
+    }
+}

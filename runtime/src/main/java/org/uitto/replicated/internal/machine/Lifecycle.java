@@ -1,0 +1,25 @@
+package org.uitto.replicated.internal.machine;
+
+import java.util.Collections;
+import java.util.Iterator;
+import org.uitto.log.Lineage;
+import org.uitto.replicated.LineageAware;
+import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.Timers;
+
+/** The reactions of a {@link StateMachine} to its replica and to time. They change no state, except through the commands of timers. */
+public interface Lifecycle<Command, State> {
+    /** Delivers a signal with the committed state. */
+    void signal(State state, ReplicaSignal signal);
+
+    /** Returns the timers that the leader runs in {@code state}. */
+    Timers<Command> timers(State state);
+
+    /** Returns the commands that correct the stored deadlines of timers, after the clock was found to have been ahead. */
+    default Iterator<Command> timerCorrections(State state) {
+        return Collections.emptyIterator();
+    }
+
+    /** See {@link LineageAware}. */
+    default void onLineage(Lineage lineage) {}
+}

@@ -1,0 +1,59 @@
+package org.uitto.replicated.internal.machine;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+
+/**
+ * What a replica replicates: a single actor, or the entities of a group. The replica owns the log, the sessions and the
+ * order of commands, and calls application code only through this interface.
+ *
+ * <p>A state is an immutable value, because the replica holds several versions at once: the committed one, those after
+ * uncommitted commands, and those that other threads serialize. Every method is called on the replica's thread, and must not block.
+ */
+public interface StateMachine<Command, Event, State> {
+    /** Returns the state before the first event. */
+    State emptyState();
+
+    /**
+     * Starts to load the snapshot at index 0; empty if the log starts from the empty state. If it does not complete on this
+     * node, the replica fetches a later snapshot from a peer.
+     */
+    Optional<CompletionStage<?>> load();
+
+    /** Decides the effect of a command or a read, without running it. An exception rejects the command. */
+    Effect<Event, State> handle(State state, Command command);
+
+    /** Returns the state after an event that is not in the log yet. An exception rejects its command. */
+    State speculate(State state, Event event);
+
+    /**
+     * Returns the state after events from the log, which must be the same on every replica. They can no longer be rejected, so an
+     * exception halts the replica.
+     */
+    State apply(State state, List<Event> events);
+
+    /** Returns the value that a snapshot stores; empty if only the log can hold {@code state}. */
+    Optional<Object> snapshot(State state);
+
+    /** Returns the state that {@code snapshot} stores. An exception halts the replica. */
+    State restore(Object snapshot);
+
+    /** Returns the means to compare {@code state} between replicas; empty if it is known to depend on this node's code. */
+    Optional<Checksum> checksum(State state);
+
+    Lifecycle<Command, State> lifecycle();
+
+    StateInspector<State> inspector();
+
+    EntityAddressing addressing();
+
+    /** The checksum of one state. Any thread may compute it, which takes as long as serializing the state. */
+    interface Checksum {
+        /** Returns the checksum of {@code sessions}, followed by the state. */
+        StateChecksum compute(byte[] sessions) throws KryoSerializationException;
+    }
+}

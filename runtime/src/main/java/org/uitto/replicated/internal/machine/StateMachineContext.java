@@ -1,0 +1,40 @@
+package org.uitto.replicated.internal.machine;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.ProtocolVersionAware;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+
+/**
+ * What a replica provides to its {@link StateMachine}.
+ *
+ * @param clock milliseconds since the epoch
+ * @param protocolVersion the version that the group has agreed on; see {@link ProtocolVersionAware}
+ * @param isMemoryFull whether a member of the group has reached its memory limit
+ * @param isStateTrusted whether the committed state is complete, and not known to have diverged
+ * @param changes receives every change that a handler makes to a state; null except in the test kit
+ */
+public record StateMachineContext(
+        ActorSystem<?> system,
+        LongSupplier clock,
+        IntSupplier protocolVersion,
+        BooleanSupplier isMemoryFull,
+        BooleanSupplier isStateTrusted,
+        MutableStateCopier.@Nullable Listener changes) {
+    /** Returns the context of a state machine without a replica. */
+    public static StateMachineContext standalone(ActorSystem<?> system, LongSupplier clock) {
+        return new StateMachineContext(system, clock, () -> ProtocolVersion.PRESENT, () -> false, () -> true, null);
+    }
+
+    public boolean hasThirdVersion() {
+        return protocolVersion.getAsInt() >= ProtocolVersion.THIRD;
+    }
+
+    StateMachineContext reportingTo(MutableStateCopier.@Nullable Listener listener) {
+        return new StateMachineContext(system, clock, protocolVersion, isMemoryFull, isStateTrusted, listener);
+    }
+}

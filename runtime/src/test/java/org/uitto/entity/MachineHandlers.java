@@ -1,0 +1,65 @@
+package org.uitto.entity;
+
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
+
+/** The handlers of a state machine of entities, for a {@link Rehearsal}. */
+final class MachineHandlers<Command> extends ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable>
+        implements StateMachineDefinition<EntityCommand<Command>, EntityEvent, EntityTable> {
+    final StateMachine<EntityCommand<Command>, EntityEvent, EntityTable> machine;
+
+    MachineHandlers(Entity<Command, ?> entity, ActorSystem<?> system, LongSupplier clock) {
+        machine = StateMachineDefinition.of(entity.host(system, EntityHostParameters.singleGroup()))
+                .create(StateMachineContext.standalone(system, clock));
+    }
+
+    @Override
+    public StateMachine<EntityCommand<Command>, EntityEvent, EntityTable> create(StateMachineContext context) {
+        return machine;
+    }
+
+    @Override
+    public Class<?> behaviorClass() {
+        return getClass();
+    }
+
+    @Override
+    public boolean hostsEntities() {
+        return true;
+    }
+
+    @Override
+    public int initialVersion() {
+        return 1;
+    }
+
+    @Override
+    protected EntityTable emptyState() {
+        return machine.emptyState();
+    }
+
+    @Override
+    protected CommandHandler<EntityCommand<Command>, EntityEvent, EntityTable> commandHandler() {
+        return machine::handle;
+    }
+
+    @Override
+    protected EventHandler<EntityTable, EntityEvent> eventHandler() {
+        return machine::speculate;
+    }
+
+    @Override
+    protected Timers<EntityCommand<Command>> timers(EntityTable state) {
+        return machine.lifecycle().timers(state);
+    }
+}

@@ -106,13 +106,6 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- Collections that states may hold without Uitto depending on them. -->
-    <dependency>
-      <groupId>io.vavr</groupId>
-      <artifactId>vavr</artifactId>
-      <version>${vavr.version}</version>
-      <scope>test</scope>
-    </dependency>
 
     <!-- Reads the manifest for Kubernetes. -->
     <dependency>

@@ -34,5 +34,9 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence_${scala.binary}</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
   </dependencies>
 </project>

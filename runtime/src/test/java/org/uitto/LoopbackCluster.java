@@ -50,7 +50,7 @@ public final class LoopbackCluster implements AutoCloseable {
      * Returns a free port that no other cluster of this process has used. It is below the ephemeral range, where an
      * outgoing connection could take it while its node is down. Each Maven fork has its own range.
      */
-    private static int nextFreePort() {
+    public static int nextFreePort() {
         while (true) {
             int port = FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS_OF_A_PROCESS;
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

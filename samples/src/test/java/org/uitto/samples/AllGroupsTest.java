@@ -13,9 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.samples.docs.OneNode;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** {@code all} in place of a group's name. */
 @Tag("thorough")
@@ -43,7 +44,8 @@ class AllGroupsTest {
             succeeds(a, "kv put key value");
             ActorSystem<Void> b = ActorSystems.start(
                     ConfigFactory.parseString("uitto { node = b, contact-points = [\"" + a.contact() + "\"] }")
-                            .withFallback(OneNode.settings(folder.resolve("b")).withoutPath("uitto.members.a")),
+                            .withFallback(OneNode.settings(folder.resolve("b"), LoopbackPorts.one())
+                                    .withoutPath("uitto.members.a")),
                     Behaviors.empty());
             try {
                 SampleActor.COUNTER.start(b);

@@ -29,11 +29,12 @@ import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.health.Live;
 import org.uitto.health.Ready;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.log.MembershipChange;
 import org.uitto.replicated.Consistency;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Teller;
-import org.uitto.samples.docs.OneNode;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Complements {@link CommonPoolArchitectureTest}, which cannot see what libraries do: a node never starts a thread of the common pool. */
 @Tag("thorough")
@@ -77,7 +78,8 @@ class CommonPoolUnusedTest {
     public static final class Calls {
         public static void main(String[] arguments) throws Exception {
             Path folder = Path.of(arguments[0]);
-            ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "calls", OneNode.settings(folder));
+            ActorSystem<Void> system =
+                    ActorSystem.create(Behaviors.empty(), "calls", OneNode.settings(folder, LoopbackPorts.one()));
             try {
                 call(system, folder);
             } finally {

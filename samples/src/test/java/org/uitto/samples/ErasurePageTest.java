@@ -23,12 +23,13 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityErasure;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.samples.docs.OneNode;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Runs the code and the commands of docs/guide/erasure.md, on an entity whose cached reply also holds its data. */
 @Tag("thorough")
@@ -80,7 +81,7 @@ class ErasurePageTest {
                   "org.uitto.samples.ErasurePageTest$Move" = 5001
                   "org.uitto.samples.ErasurePageTest$Address" = 5002
                 }
-                """).withFallback(OneNode.settings(folder));
+                """).withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
             ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
             move(node, "anna", "1 Hidden Lane");

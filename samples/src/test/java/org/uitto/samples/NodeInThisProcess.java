@@ -9,9 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.samples.docs.OneNode;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** An in-process single-node cluster with a counter. It replies quickly even on a busy machine. */
 record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoCloseable {
@@ -19,7 +20,7 @@ record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoC
 
     /** Starts a node with its files in {@code folder} and waits until it is the leader. */
     static NodeInThisProcess start(Path folder) throws IOException {
-        return start(folder, OneNode.settings(folder));
+        return start(folder, OneNode.settings(folder, LoopbackPorts.one()));
     }
 
     /** Like {@link #start(Path)}, with settings that extend those of {@link OneNode}. */

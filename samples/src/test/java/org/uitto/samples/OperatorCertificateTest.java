@@ -38,6 +38,7 @@ import org.uitto.backup.Backups.Wanted;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetExtent;
 import org.uitto.backup.internal.source.BackupSource;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
@@ -51,7 +52,6 @@ import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
-import org.uitto.samples.docs.OneNode;
 import org.uitto.tls.OperatorKeys;
 import org.uitto.tls.OperatorKeys.Proof;
 import org.uitto.tls.TlsReview;
@@ -227,8 +227,8 @@ class OperatorCertificateTest {
 
     @Test
     void theSettingIsRefusedWithoutTls() {
-        Config settings =
-                ConfigFactory.parseString(OperatorKeys.REQUIRED + " = on").withFallback(OneNode.settings(folder));
+        Config settings = ConfigFactory.parseString(OperatorKeys.REQUIRED + " = on")
+                .withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         ActorSystem<Void> node = ActorSystems.start(settings, Behaviors.empty());
         systems.add(node);
 

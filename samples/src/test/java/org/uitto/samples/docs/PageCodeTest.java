@@ -41,7 +41,7 @@ class PageCodeTest {
             .toList();
 
     /**
-     * Documented Java comes from the samples and their tests, which are compiled and run. Documented SQL comes from
+     * Documented Java comes from the samples and from tests, which are compiled and run. Documented SQL comes from
      * {@code config/}.
      */
     @Test
@@ -121,14 +121,18 @@ class PageCodeTest {
     }
 
     private static List<String> sources() throws IOException {
-        List<String> sources = new ArrayList<>();
-        try (Stream<Path> code =
-                        Files.walk(Path.of("")).filter(path -> path.toString().matches("(\\w+/)?src/.*"));
-                Stream<Path> settings = Files.list(Path.of("../config"))) {
-            for (Path file : Stream.concat(code.filter(path -> path.toString().endsWith(".java")), settings)
-                    .toList()) {
-                sources.add(normalized(Files.readString(file)));
+        List<Path> files = new ArrayList<>();
+        for (Path module : MODULES) {
+            try (Stream<Path> code = Files.walk(module.resolve(module.startsWith("../samples") ? "src" : "src/test"))) {
+                code.filter(path -> path.toString().endsWith(".java")).forEach(files::add);
             }
+        }
+        try (Stream<Path> settings = Files.list(Path.of("../config"))) {
+            settings.forEach(files::add);
+        }
+        List<String> sources = new ArrayList<>();
+        for (Path file : files) {
+            sources.add(normalized(Files.readString(file)));
         }
         return sources;
     }

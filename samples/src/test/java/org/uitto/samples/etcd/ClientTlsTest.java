@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.laboratory.cluster.ClientCertificates;
+import org.uitto.internal.testing.ClientCertificates;
+import org.uitto.internal.testing.DebianEtcd;
+import org.uitto.internal.testing.Etcdctl;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Client authentication with mutual TLS. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.uitto.internal.testing.DebianEtcd;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** A three-node cluster of the real etcd. */

@@ -21,7 +21,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
-import org.uitto.laboratory.cluster.ClientCertificates;
+import org.uitto.internal.testing.ClientCertificates;
+import org.uitto.internal.testing.DebianEtcd;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** The real kube-apiserver on loopback, optionally with kube-controller-manager, and an administrator's client. */

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.internal.testing.DebianEtcd;
+import org.uitto.internal.testing.Etcdctl;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Three nodes take over from a real etcd, and a real etcd takes over from them, with revisions, leases and users. */
 @Timeout(500)
@@ -54,7 +57,7 @@ class MigrationTest {
                 DebianEtcd.has("etcd") && DebianEtcd.has("etcdctl"),
                 "Needs the programs of Debian's packages etcd-server and etcd-client");
         List<String> expected;
-        try (DebianEtcd etcd = DebianEtcd.start(Files.createDirectory(folder.resolve("old")))) {
+        try (DebianEtcd etcd = DebianEtcd.start(Files.createDirectory(folder.resolve("old")), LoopbackPorts::one)) {
             Etcdctl old = new Etcdctl(etcd.endpoint(), folder);
             run(old, """
                     put team/a 1
@@ -85,7 +88,7 @@ class MigrationTest {
             assertATokenOutlivesTheLeader(nodes);
         }
 
-        try (DebianEtcd etcd = DebianEtcd.start(folder)) {
+        try (DebianEtcd etcd = DebianEtcd.start(folder, LoopbackPorts::one)) {
             assertEquals(expected, view(new Etcdctl(etcd.endpoint(), folder)));
         }
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.internal.testing.DebianEtcd;
 
 /** Patroni manages PostgreSQL with this service as it does with etcd. */
 @Tag("long")

@@ -23,13 +23,14 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.importing.EntityImport;
 import org.uitto.entity.importing.ImportOutcome;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.samples.accounts.Account.Look;
 import org.uitto.samples.accounts.Account.Paid;
 import org.uitto.samples.accounts.Account.State;
-import org.uitto.samples.docs.OneNode;
 import org.uitto.samples.moving.FormerAccount.Deposited;
+import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * The procedure of docs/guide/importing-events.md, with an H2 journal to which a Pekko Persistence application is still
@@ -54,7 +55,7 @@ class MovedAccountsTest {
     @BeforeEach
     void start() {
         former = new FormerBank(folder);
-        settings = FormerBank.journal(folder).withFallback(OneNode.settings(folder));
+        settings = FormerBank.journal(folder).withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         node = ActorSystem.create(Behaviors.empty(), "page", settings);
         ClusterSharding.get(node).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.Raft;
+import org.uitto.internal.testing.Ioredis;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.redis.protocol.Bytes;
@@ -136,8 +137,10 @@ class RedisClusterTest {
 
     @Test
     void ioredisSurvivesAFailover() throws Exception {
-        Process client = IoredisTest.start(
-                "cluster.js", LocalCluster.NODES.stream().map(cluster::redis).toList());
+        Process client = Ioredis.start(
+                RedisClusterTest.class,
+                "cluster.js",
+                LocalCluster.NODES.stream().map(cluster::redis).toList());
         try (BufferedReader output = client.inputReader(UTF_8)) {
             assertEquals("half written", output.readLine());
             killAndRestartLeader();

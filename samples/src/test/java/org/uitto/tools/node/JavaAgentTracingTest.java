@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.samples.docs.OneNode;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tracing.UittoTracing;
 
 /** A node or a client that is started with the OpenTelemetry agent is traced without any configuration. */
@@ -43,7 +44,7 @@ class JavaAgentTracingTest {
 
     @Test
     void aNodeIsTraced(@TempDir Path folder) throws Exception {
-        Config settings = OneNode.settings(folder);
+        Config settings = OneNode.settings(folder, LoopbackPorts.one());
         CompletableFuture<String> started = new CompletableFuture<>();
         ActorSystem<NodeGuardian.Input> node = ActorSystems.start(
                 settings,

@@ -1,0 +1,87 @@
+package org.uitto.samples.accounts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.typesafe.config.Config;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.Raft;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityRef;
+import org.uitto.internal.testing.OneNode;
+import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.samples.accounts.Account.Deposit;
+import org.uitto.samples.accounts.Account.Look;
+import org.uitto.samples.accounts.Account.State;
+import org.uitto.tools.server.LoopbackPorts;
+
+/** The accounts of docs/guide/entities.md, on a real node that is restarted. */
+@Timeout(180)
+class AccountsOnANodeTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static <T> T get(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
+    }
+
+    private static ActorSystem<Void> start(Config settings) {
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "page", settings);
+        ClusterSharding.get(system).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
+        return system;
+    }
+
+    private static void stop(ActorSystem<Void> system) throws Exception {
+        system.terminate();
+        get(system.getWhenTerminated());
+    }
+
+    @Test
+    void accountsSurviveARestart() throws Exception {
+        Config settings = OneNode.settings(folder, LoopbackPorts.one());
+        ActorSystem<Void> system = start(settings);
+        EntityRef<Account.Command> anna = ClusterSharding.get(system).entityRefFor(Account.KEY, "anna");
+        CompletionStage<Long> balance = anna.askWithStatus(replyTo -> new Deposit(100, replyTo), TIMEOUT);
+        assertEquals(100, get(balance));
+        get(new Teller(system).transfer("anna", "bert", 30));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> new Teller(system).transfer("anna", "bert\0", 30),
+                "no database could hold it");
+        String contact = Raft.get(system).operations().contacts().get(0);
+        SnapshotOutcome snapshot =
+                get(Raft.get(system).operations().takeSnapshot(Account.KEY.group(), contact, TIMEOUT));
+        assertEquals(SnapshotOutcome.Result.TAKEN, snapshot.result());
+        get(new Teller(system).transfer("bert", "cleo", 10));
+        stop(system);
+
+        ActorSystem<Void> again = start(settings);
+
+        assertEquals(70, balanceOf(again, "anna"));
+        assertEquals(20, balanceOf(again, "bert"));
+        assertEquals(10, balanceOf(again, "cleo"));
+        assertEquals(
+                3,
+                get(ClusterSharding.get(again).entityIds(Account.KEY, Optional.empty(), 10, TIMEOUT))
+                        .entityIds()
+                        .size());
+        stop(again);
+    }
+
+    private static long balanceOf(ActorSystem<Void> system, String id) throws Exception {
+        EntityRef<Account.Command> account = ClusterSharding.get(system).entityRefFor(Account.KEY, id);
+        return get(account.<State>ask(Look::new, TIMEOUT)).balance();
+    }
+}

@@ -67,7 +67,8 @@ class AgreedVersionTest {
     @Test
     void messagesEmbedTheirSchemaOnceTheGroupHasAgreed() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(
-                ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\""),
+                ConfigFactory.parseString(
+                        LoopbackCluster.FIRST_VERSION + "uitto.log.journal = \"pekko.persistence.journal.inmem\""),
                 NODES.toArray(String[]::new))) {
             NODES.forEach(node -> Raft.get(cluster.startNode(node)).start(ReplicatedActor.of("one", Counter::new)));
             ActorSystem<Void> client = cluster.startClient("client");

@@ -95,7 +95,8 @@ class LargeValuesTest {
     @Test
     void replicatesAndReadsLargeValuesAlongsideSmallCommands() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(
-                ConfigFactory.parseString(LoopbackCluster.UNHURRIED + LargeValueStore.REGISTRATIONS),
+                ConfigFactory.parseString(
+                        LoopbackCluster.FIRST_VERSION + LoopbackCluster.UNHURRIED + LargeValueStore.REGISTRATIONS),
                 NODES.toArray(String[]::new))) {
             NODES.forEach(node -> startNode(cluster, node));
             ActorSystem<Void> client = cluster.startClient("client");

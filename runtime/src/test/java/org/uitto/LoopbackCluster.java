@@ -29,6 +29,9 @@ public final class LoopbackCluster implements AutoCloseable {
      */
     public static final String UNHURRIED = "uitto.raft.election-timeout { min = 3 s, max = 5 s }\n";
 
+    /** Settings for tests of the oldest formats, or of an upgrade. */
+    public static final String FIRST_VERSION = "uitto.raft.initial-protocol-version = 1\n";
+
     private static final int PORTS_OF_A_PROCESS = 1_000;
     private static final int FIRST_PORT = 10_000 + PORTS_OF_A_PROCESS * Integer.getInteger("uitto.test.fork", 0);
     private static final AtomicInteger NEXT_PORT = new AtomicInteger();

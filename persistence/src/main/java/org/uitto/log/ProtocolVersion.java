@@ -3,13 +3,13 @@ package org.uitto.log;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The versions of the storage and wire formats. A group upgrades on an operator's request, see
+ * The versions of the storage and wire formats. A new group starts with its cluster's version, and upgrades on an operator's request, see
  * {@link Configuration#version()}. Until then its nodes write and send nothing that would prevent a rollback to an
  * earlier release.
  */
 @InternalApi
 public final class ProtocolVersion {
-    /** Uitto 0.1, which has no notion of versions. Every group starts with it. */
+    /** Uitto 0.1, which has no notion of versions. */
     public static final int FIRST = 1;
 
     /** Uitto 0.2: class schemas in messages, chunked messages, and states of any size. */

@@ -51,7 +51,9 @@ public final class CandidateRules extends Rules<Candidate> {
     private Transition countVote(NodeId voter) {
         Set<NodeId> granted = new TreeSet<>(state.granted());
         granted.add(voter);
-        return node.configuration().isQuorum(granted)
+        boolean knowsVersion = node.log().configurationIndex() > 0
+                || ProtocolUpgradeRules.initialVersion(node).isPresent();
+        return node.configuration().isQuorum(granted) && knowsVersion
                 ? becomeLeader()
                 : Transition.to(new Candidate(state.current(), state.commitIndex(), granted));
     }
@@ -90,7 +92,9 @@ public final class CandidateRules extends Rules<Candidate> {
                     .orElseGet(() -> Payloads.single(EntryKind.NO_OP, new byte[0]));
         }
         StorageRecord record = node.storages().record();
-        Configuration configuration = node.configuration().with(node.self(), record.own());
+        Configuration configuration = node.configuration()
+                .with(node.self(), record.own())
+                .speaking(ProtocolUpgradeRules.initialVersion(node).orElseThrow());
         for (Map.Entry<NodeId, StorageId> peer : record.peers().entrySet()) {
             if (configuration.voters().contains(peer.getKey())) {
                 configuration = configuration.with(peer.getKey(), peer.getValue());

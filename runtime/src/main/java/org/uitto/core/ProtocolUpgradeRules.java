@@ -1,12 +1,14 @@
 package org.uitto.core;
 
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.uitto.core.Transition.Refusal;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * Decides when a group may upgrade its protocol version: once every member is reachable and supports that version. Not
@@ -17,6 +19,19 @@ import org.uitto.log.NodeId;
  * @param responsive the members that are known to reply to the leader
  */
 record ProtocolUpgradeRules(NodeView node, Set<NodeId> responsive) {
+
+    /** Returns the version of a new group: the highest that all members accept. Empty if that depends on one that has declared none. */
+    static OptionalInt initialVersion(NodeView node) {
+        SortedSet<Integer> declared = new TreeSet<>(Set.of(node.storages().initialVersion()));
+        node.configuration()
+                .peersOf(node.self())
+                .forEach(peer -> declared.add(node.storages().versionOf(peer)));
+        if (declared.contains(ProtocolVersion.FIRST)) {
+            return OptionalInt.of(ProtocolVersion.FIRST);
+        }
+        return declared.contains(0) ? OptionalInt.empty() : OptionalInt.of(declared.first());
+    }
+
     /**
      * Returns why the group cannot upgrade to the version of {@code change}; empty if it can, or if the version is not
      * newer.
@@ -32,7 +47,10 @@ record ProtocolUpgradeRules(NodeView node, Set<NodeId> responsive) {
             if (!responsive.contains(peer) || version == 0) {
                 silent.add(peer);
             } else if (version < change.version()) {
-                older.add(peer);
+                // A peer that has no group identity yet declares the version to start with, and may support more.
+                boolean isStarting = node.storages().tellsItsGroup(peer)
+                        && node.storages().groupOf(peer).isEmpty();
+                (isStarting ? silent : older).add(peer);
             }
         }
         if (!older.isEmpty()) {

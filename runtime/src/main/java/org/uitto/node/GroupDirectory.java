@@ -3,6 +3,7 @@ package org.uitto.node;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,10 +29,18 @@ public final class GroupDirectory {
      * A page of a node's groups, sorted by name.
      *
      * @param more whether more groups follow
+     * @param version on the last page, the highest protocol version that the node accepts for a new group, or 0 while it reads its
+     *     data; empty from releases before 0.4
      */
-    public record Groups(List<GroupId> groups, boolean more) implements NoSerializationVerificationNeeded {
+    public record Groups(List<GroupId> groups, boolean more, OptionalInt version)
+            implements NoSerializationVerificationNeeded {
         public Groups {
             groups = List.copyOf(groups);
+        }
+
+        /** Creates a page without a version. */
+        public Groups(List<GroupId> groups, boolean more) {
+            this(groups, more, OptionalInt.empty());
         }
     }
 
@@ -41,12 +50,18 @@ public final class GroupDirectory {
      * @param hosted supplies the current groups, in any order; called on this actor's thread
      */
     public static Behavior<ListGroups> create(Supplier<Collection<GroupId>> hosted) {
+        return create(hosted, OptionalInt::empty);
+    }
+
+    /** Creates the behavior of a node that also reports a {@linkplain Groups#version() version}. */
+    public static Behavior<ListGroups> create(Supplier<Collection<GroupId>> hosted, Supplier<OptionalInt> version) {
         return Behaviors.setup(context -> {
             MessageSplitter splitter =
                     new MessageSplitter(context.getSystem().settings().config());
             return Behaviors.receive(ListGroups.class)
                     .onMessage(ListGroups.class, request -> {
-                        request.replyTo().tell(groups(splitter, hosted.get(), request.after()));
+                        Groups page = groups(splitter, hosted.get(), request.after());
+                        request.replyTo().tell(page.more() ? page : new Groups(page.groups(), false, version.get()));
                         return Behaviors.same();
                     })
                     .build();

@@ -9,7 +9,12 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public interface ProtocolVersionAware {
-    /** Returns the version that the group starts with if it does not exist yet. An existing group keeps its version. */
+    /**
+     * Has no effect.
+     *
+     * @deprecated a new group starts with the version of its cluster
+     */
+    @Deprecated
     default int initialProtocolVersion() {
         return 1;
     }

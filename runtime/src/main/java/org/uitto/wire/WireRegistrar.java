@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.Quiescent;
 import org.uitto.kryo.ActorRefSerializer;
@@ -253,7 +254,11 @@ public final class WireRegistrar implements KryoRegistrar {
         }
     }
 
+    /** Releases before 0.4 read the last byte as a boolean, which is true only for 1. The requester's release is unknown. */
     private static final class GroupsSerializer extends ImmutableSerializer<Groups> {
+        private static final int MORE = 1;
+        private static final int VERSION_OFFSET = 2;
+
         private final KryoLimits limits;
 
         GroupsSerializer(KryoLimits limits) {
@@ -263,12 +268,20 @@ public final class WireRegistrar implements KryoRegistrar {
         @Override
         public void write(Kryo kryo, Output output, Groups reply) {
             writeGroups(output, limits, reply.groups());
-            output.writeBoolean(reply.more());
+            int ifLast = reply.version().isPresent()
+                    ? VERSION_OFFSET + reply.version().getAsInt()
+                    : 0;
+            output.writeByte(reply.more() ? MORE : ifLast);
         }
 
         @Override
         public Groups read(Kryo kryo, Input input, Class<? extends Groups> type) {
-            return new Groups(readGroups(input, limits), input.readBoolean());
+            List<GroupId> groups = readGroups(input, limits);
+            int end = input.readByteUnsigned();
+            return new Groups(
+                    groups,
+                    end == MORE,
+                    end < VERSION_OFFSET ? OptionalInt.empty() : OptionalInt.of(end - VERSION_OFFSET));
         }
     }
 }

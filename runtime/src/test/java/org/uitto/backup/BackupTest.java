@@ -77,7 +77,8 @@ class BackupTest {
         Path first = folder.resolve("first");
         Path second = folder.resolve("second");
         Path third = folder.resolve("third");
-        try (LoopbackCluster old = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a")) {
+        try (LoopbackCluster old =
+                new LoopbackCluster(ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + SETTINGS), "a")) {
             start(old, "a");
             ActorSystem<Void> client = old.startClient("client");
             ask(client, "one", replyTo -> new Counter.Increment(5, replyTo));

@@ -48,7 +48,8 @@ class ClientsAcrossHistoriesTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString("""
+    private final LoopbackCluster cluster =
+            new LoopbackCluster(ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
             uitto.log.snapshot-store = "uitto.snapshot-store"
             uitto.proxy.give-up-after = 60 s
             """), "a");

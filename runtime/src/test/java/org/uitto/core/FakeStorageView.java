@@ -14,6 +14,7 @@ final class FakeStorageView implements StorageView {
     private final Map<NodeId, NodeIncarnation> latest = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private StorageRecord record;
+    int initialVersion = 1;
 
     FakeStorageView(NodeId self) {
         this.record = StorageRecord.initial(storageOf(self))
@@ -81,5 +82,10 @@ final class FakeStorageView implements StorageView {
     @Override
     public StorageId unusedName() {
         return new StorageId(record.own().value() + 1_000);
+    }
+
+    @Override
+    public int initialVersion() {
+        return initialVersion;
     }
 }

@@ -13,15 +13,19 @@ import static org.uitto.core.SoloNode.THREE;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.core.PeerMessage.AppendEntriesReply;
 import org.uitto.core.PeerMessage.Matched;
 import org.uitto.core.PeerMessage.RequestVoteReply;
 import org.uitto.core.RoleState.Candidate;
 import org.uitto.core.Transition.Refusal;
+import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
+import org.uitto.log.internal.InMemoryLog;
 
 /** Tests when a leader upgrades the group's protocol version. Node a leads b and c in term 2. */
 class ProtocolUpgradeRulesTest {
@@ -93,5 +97,33 @@ class ProtocolUpgradeRulesTest {
         assertTrue(refusal(AGREEMENT.replacing(C, D, Member.at("127.0.0.1:4")))
                 .reason()
                 .startsWith("[c] do not support"));
+    }
+
+    private static SoloNode firstCandidate(int own, int ofB, int ofC) {
+        SoloNode node = SoloNode.candidate(1, THREE, new InMemoryLog());
+        node.storages.initialVersion = own;
+        node.storages.setVersion(B, ofB);
+        node.storages.setVersion(C, ofC);
+        node.on(new RequestVoteReply(1, B, true));
+        return node;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 4, 4, 4", "4, 4, 3, 3", "2, 4, 3, 2", "4, 5, 5, 4", "4, 1, 0, 1"})
+    void aGroupStartsWithTheHighestVersionThatAllMembersAccept(int own, int ofB, int ofC, int expected) {
+        assertEquals(
+                Optional.of(expected),
+                firstCandidate(own, ofB, ofC).log.configurationAt(1).map(Configuration::version));
+    }
+
+    @Test
+    void theFirstLeaderWaitsForTheVersionOfEveryMember() {
+        SoloNode node = firstCandidate(4, 4, 0);
+        assertTrue(node.state instanceof Candidate);
+
+        node.storages.setVersion(C, 3);
+        node.on(new RequestVoteReply(1, C, true));
+
+        assertEquals(3, node.view.configuration().version());
     }
 }

@@ -79,6 +79,8 @@ class EntityProtocolVersionTest {
     @TempDir
     private Path folder = Path.of("");
 
+    private String settings = "";
+
     @AfterEach
     void stop() {
         cluster.close();
@@ -91,7 +93,7 @@ class EntityProtocolVersionTest {
                 uitto.log.snapshot-store = "uitto.snapshot-store"
                 uitto.snapshot-store.directory = "%s"
                 """.formatted(folder.resolve("journal"), folder.resolve("snapshots"));
-        ClusterSharding.get(cluster.startNode("a", disk)).init(Entity.of(KEY, factory));
+        ClusterSharding.get(cluster.startNode("a", settings + disk)).init(Entity.of(KEY, factory));
     }
 
     private long add(long amount) {
@@ -117,15 +119,16 @@ class EntityProtocolVersionTest {
     }
 
     @Test
-    void aNewGroupStartsWithTheVersionThatItsEntitiesNeed() {
+    void aNewClusterAcceptsTheirEvents() {
         restartWith(NumberedSum::new);
 
         assertEquals(5, add(5));
-        assertEquals(ProtocolVersion.THIRD, version());
+        assertEquals(ProtocolVersion.PRESENT, version());
     }
 
     @Test
     void anExistingGroupRejectsTheirEventsUntilItIsUpgraded() {
+        settings = LoopbackCluster.FIRST_VERSION;
         restartWith(context -> new PlainSum());
         assertEquals(5, add(5));
         restartWith(NumberedSum::new);

@@ -51,7 +51,8 @@ class EntitySplittingTest {
     private Path folder = Path.of("");
 
     private final LoopbackCluster cluster = new LoopbackCluster(
-            ConfigFactory.parseString("uitto.log.snapshot-store = \"uitto.snapshot-store\"")
+            ConfigFactory.parseString(
+                            LoopbackCluster.FIRST_VERSION + "uitto.log.snapshot-store = \"uitto.snapshot-store\"")
                     .withFallback(Purse.REGISTRATIONS),
             NODES.toArray(String[]::new));
 

@@ -121,11 +121,6 @@ class ErasureTest {
                 joined(operations().changeMembers(GROUP, change, PATIENCE)).result());
     }
 
-    private void upgrade() throws Exception {
-        write("bob", "first");
-        change(MembershipChange.NONE.agreeingOn(3));
-    }
-
     private int write(String id, String line) throws Exception {
         return joined(ClusterSharding.get(cluster.system("a"))
                 .entityRefFor(Notebook.KEY, id)
@@ -184,7 +179,7 @@ class ErasureTest {
     void removesOneEntityFromAllFilesAndKeepsTheOthers(String keep) throws Exception {
         settings = "uitto.events.keep = " + keep;
         start("a");
-        upgrade();
+        write("bob", "first");
         for (int round = 0; round < 3; round++) {
             write("ann", SECRET);
             write("bob", "line " + round);
@@ -212,7 +207,7 @@ class ErasureTest {
     @Tag("long")
     void reachesEveryGroupThatHasOwnedTheEntity() throws Exception {
         start("a");
-        upgrade();
+        write("bob", "first");
         write("ann", SECRET);
         ActorSystem<Void> unaware = cluster.startClient("client");
         joined(ClusterSharding.get(unaware).count(Notebook.KEY, PATIENCE));
@@ -243,7 +238,7 @@ class ErasureTest {
     @Tag("long")
     void isOutstandingUntilAHandoverIsReleasedAndPurged() throws Exception {
         start("a");
-        upgrade();
+        write("bob", "first");
         write("ann", SECRET);
         Split split = new Split(1, 0, Notebook.KEY.sliceOf("ann"), EntityTypeKey.SLICES, Split.Phase.CUTTING, Map.of());
         this.<Boolean>ask(GROUP, replyTo -> new SplitCommand.MoveSlices<>(split, replyTo));
@@ -272,6 +267,7 @@ class ErasureTest {
 
     @Test
     void isRefusedBeforeTheUpgrade() throws Exception {
+        settings = LoopbackCluster.FIRST_VERSION;
         start("a");
         write("ann", SECRET);
 
@@ -287,7 +283,7 @@ class ErasureTest {
     @Tag("thorough")
     void erasesEventsThatTheClassesCannotReadAndStaysErasedInANewBackup() throws Exception {
         start("a");
-        upgrade();
+        write("bob", "first");
         write("ann", SECRET);
         write("ann", Notebook.POISON);
         Notebook.ofClasses = Fault.EVENT_CONSTRUCTOR;
@@ -311,7 +307,7 @@ class ErasureTest {
     void reachesAMemberThatWasDownAndOneThatJoinsLater() throws Exception {
         cluster = clusterOf("a", "b", "c", "d").withJoining("d");
         start("a", "b", "c");
-        upgrade();
+        write("bob", "first");
         write("ann", SECRET);
         assertEquals(List.of(SECRET), lines("c", "ann"));
         takeSnapshot("c");

@@ -57,10 +57,12 @@ class FailedEntityClusterTest {
     private String caller = "a";
 
     private static LoopbackCluster clusterOf(String... nodes) {
-        return new LoopbackCluster(ConfigFactory.parseString("""
+        return new LoopbackCluster(
+                ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
                         uitto.log.snapshot-store = "uitto.snapshot-store"
                         uitto.metrics.interval = 100 ms
-                        """).withFallback(Notebook.REGISTRATIONS), nodes);
+                        """).withFallback(Notebook.REGISTRATIONS),
+                nodes);
     }
 
     @AfterEach

@@ -39,11 +39,6 @@ final class MachineHandlers<Command> extends ReplicatedBehavior<EntityCommand<Co
     }
 
     @Override
-    public int initialVersion() {
-        return 1;
-    }
-
-    @Override
     protected EntityTable emptyState() {
         return machine.emptyState();
     }

@@ -17,7 +17,6 @@ import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MembershipOutcome;
 
@@ -86,10 +85,6 @@ final class PurseCluster implements AutoCloseable {
                 .until(() -> joined(operations().changeMembers(group, change, TIMEOUT))
                                 .result()
                         == MembershipOutcome.Result.DONE);
-    }
-
-    void upgrade() {
-        change(Purse.KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT));
     }
 
     CompletionStage<EntityGroup> split(int slice) {

@@ -21,8 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -83,7 +81,6 @@ class ReplyOrderTest {
         cluster.start("a");
         cluster.nodes.startClient("other");
         ClusterSharding.get(cluster.nodes.system("a")).init(Entity.of(KEY, context -> new Sender()));
-        cluster.change(KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.FOURTH));
     }
 
     @AfterAll

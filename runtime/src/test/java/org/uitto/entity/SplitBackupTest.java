@@ -62,7 +62,6 @@ class SplitBackupTest {
         try (PurseCluster cluster = new PurseCluster(folder, SETTINGS, List.of("a"))) {
             cluster.start("a");
             cluster.putAll(1);
-            cluster.upgrade();
             assertEquals(List.of(FIRST), groupsIn(backup(cluster, "before", Optional.empty())));
             joined(cluster.split(512));
             cluster.putAll(2);
@@ -93,7 +92,6 @@ class SplitBackupTest {
         try (PurseCluster cluster = new PurseCluster(folder, SETTINGS, List.of("a", "b", "c"))) {
             List.of("a", "b", "c").forEach(cluster::start);
             cluster.putAll(1);
-            cluster.upgrade();
             Files.move(cluster.snapshotsOf("c"), folder.resolve("unmounted")); // Keeps c from taking its snapshot.
             cluster.split(512);
             waitAtMost(TIMEOUT).alias("the cut").until(() -> isCut(cluster));

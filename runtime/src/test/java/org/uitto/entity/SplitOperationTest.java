@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.SplitCommand;
@@ -41,7 +42,6 @@ class SplitOperationTest {
         String settings = "uitto.entities.auto-split { max-entities = 5, after = 1 s, max-groups = 3 }";
         try (PurseCluster cluster = new PurseCluster(folder, settings, List.of("a"))) {
             cluster.start("a");
-            cluster.upgrade();
             cluster.putAll(1);
 
             waitAtMost(TIMEOUT)
@@ -60,7 +60,6 @@ class SplitOperationTest {
         String settings = "uitto.entities.auto-split { max-commands-per-second = 1, after = 1 s, max-groups = 2 }";
         try (PurseCluster cluster = new PurseCluster(folder, settings, List.of("a"))) {
             cluster.start("a");
-            cluster.upgrade();
             long amount = 0;
 
             while (cluster.layout().ranges().size() == 1) { // Bounded by the test's timeout.
@@ -77,7 +76,6 @@ class SplitOperationTest {
         try (PurseCluster cluster = new PurseCluster(folder, "", List.of("a"))) {
             cluster.start("a");
             cluster.putAll(1);
-            cluster.upgrade();
             // The second member never starts, so the new group has no leader.
             var members = Map.of("a", cluster.nodes.contact("a"), "z", cluster.nodes.contact("a"));
             Split planned = new Split(1, 0, 512, EntityTypeKey.SLICES, Split.Phase.PLANNED, members);
@@ -149,7 +147,7 @@ class SplitOperationTest {
     @ParameterizedTest
     @ValueSource(ints = {ProtocolVersion.THIRD, ProtocolVersion.FOURTH})
     void aNewGroupGetsTheProtocolVersionOfItsParent(int version) {
-        try (PurseCluster cluster = new PurseCluster(folder, "", List.of("a"))) {
+        try (PurseCluster cluster = new PurseCluster(folder, LoopbackCluster.FIRST_VERSION, List.of("a"))) {
             cluster.start("a");
             cluster.change(Purse.KEY.group(), MembershipChange.NONE.agreeingOn(version));
 
@@ -170,7 +168,6 @@ class SplitOperationTest {
         try (PurseCluster cluster = new PurseCluster(folder, "", List.of("a"), "d", "e")) {
             List.of("a", "d", "e").forEach(cluster::start);
             cluster.putAll(1);
-            cluster.upgrade();
             for (String node : List.of("d", "e")) {
                 cluster.change(
                         FIRST, MembershipChange.NONE.adding(new NodeId(node), Member.at(cluster.nodes.contact(node))));

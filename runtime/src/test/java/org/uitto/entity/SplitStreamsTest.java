@@ -94,11 +94,6 @@ class SplitStreamsTest {
         return Raft.get(cluster.system("a")).operations();
     }
 
-    private void upgrade() throws Exception {
-        joined(ClusterSharding.get(cluster.system("a")).count(Purse.KEY, TIMEOUT));
-        joined(operations().changeMembers(Purse.KEY.group(), MembershipChange.NONE.agreeingOn(3), TIMEOUT));
-    }
-
     private void putRound() throws Exception {
         long amount = ++round;
         List<CompletionStage<Long>> replies = OWNERS.stream()
@@ -169,7 +164,6 @@ class SplitStreamsTest {
         cluster = clusterOf("a", "b", "c", "d").withJoining("d");
         List.of("a", "b", "c", "d").forEach(node -> start(node, node));
         cluster.startClient("client");
-        upgrade();
         putRound();
         var onMember = live("b", 0);
         var onOtherNode = live("d", 0);
@@ -210,7 +204,6 @@ class SplitStreamsTest {
     void needsNoEventsOfAParentThatItHasLeftAndResumesAfterAnExpiredCut() throws Exception {
         settings = "uitto.events.keep = log\nuitto.snapshot.retained-log-bytes = 4 KiB";
         start("a", "a");
-        upgrade();
         putRound();
         EventOffset withoutHistory = new EventOffset(
                 current("a", 896, EventOffset.NONE).get(0).offset().index(), 0);
@@ -244,7 +237,6 @@ class SplitStreamsTest {
     @Tag("long")
     void detectsARestoreToBeforeASplitAndContinuesAfterOneThatIncludesIt() throws Exception {
         start("a", "a");
-        upgrade();
         putRound();
         Path before = backUp("before");
         splitWhileWriting(512);

@@ -44,8 +44,8 @@ class RecoveryTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final LoopbackCluster cluster =
-            new LoopbackCluster(ConfigFactory.parseString("""
+    private final LoopbackCluster cluster = new LoopbackCluster(
+            ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
                     uitto.log.snapshot-store = "uitto.snapshot-store"
                     uitto.proxy.give-up-after = 60 s
                     """), NODES.toArray(String[]::new));

@@ -86,8 +86,7 @@ class ErasurePageTest {
             ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
             move(node, "anna", "1 Hidden Lane");
             move(node, "ben", "2 Private Road");
-            assertRuns(node, 1, "run upgrade", "erase", "Customer", "ben", "--yes");
-            assertRuns(node, 0, "agreed", "upgrade", "--yes");
+
             assertRuns(node, 1, "\"not-erased\"", "erase", "Customer", "ben", "--json");
             assertTrue(isInAnyFile("Private"));
 

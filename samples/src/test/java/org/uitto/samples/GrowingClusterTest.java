@@ -180,7 +180,7 @@ class GrowingClusterTest {
 
     private void grow(LocalCluster cluster, ActorSystem<?> client) throws Exception {
         askAll(client, number -> deposit(client, number, EACH), balance -> {});
-        runUntilDone(cluster, "upgrade --yes");
+
         long heapBefore = liveMebibytes(cluster, "a");
         Teller teller = new Teller(client);
         LongAdder transferCount = new LongAdder();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** The JSON output of the operator commands has the fields that the CLI reference lists. */
 @Tag("thorough")
@@ -42,7 +45,10 @@ class JsonOutputTest {
 
     @BeforeAll
     static void start() throws IOException {
-        node = NodeInThisProcess.start(folder);
+        node = NodeInThisProcess.start(
+                folder,
+                ConfigFactory.parseString("uitto.raft.initial-protocol-version = 1")
+                        .withFallback(OneNode.settings(folder, LoopbackPorts.one())));
     }
 
     @AfterAll

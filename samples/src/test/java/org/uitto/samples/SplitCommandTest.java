@@ -44,8 +44,6 @@ class SplitCommandTest {
             assertRuns(node, "split Account --at 1024", 2, "from 1 to 1023");
             assertRuns(node, "split counter", 1, "counter is not a group of entities");
             assertRuns(node, "split Acount", 1, "Did you mean");
-            assertRuns(node, "split Account --into 3", 1, "uitto upgrade");
-            assertRuns(node, "upgrade --yes", 0, "agreed");
 
             assertRuns(node, "split entities-Account", 0, "entities-Account: slices 512 to 1023 go to a new group");
             assertRuns(

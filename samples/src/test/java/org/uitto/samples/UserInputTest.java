@@ -118,7 +118,7 @@ class UserInputTest {
         try {
             ActorRef<KeyedStore.Command> store = Raft.get(client).ref(KeyedStore.Command.class, KeyedStore.NAME);
             assertTrue(refusal(client, store, 40_000).contains("would have 40000 characters"));
-            assertTrue(refusal(client, store, 60 << 20).contains("131072 are allowed (uitto.proxy.max-command-bytes)"));
+            assertTrue(refusal(client, store, 60 << 20).contains("9437184 are allowed (uitto.pieces.max-bytes)"));
         } finally {
             ActorSystems.stop(client);
         }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.uitto.internal.settings.JdbcPersistenceIds;
 
 /** Imports entities from a journal and a snapshot store. */
 record EventImportSource(ImportRun run, SourceJournal journal, SourceSnapshots snapshots, ImportTranslator translator)
@@ -25,11 +26,11 @@ record EventImportSource(ImportRun run, SourceJournal journal, SourceSnapshots s
     public CompletionStage<List<String>> entityIds() {
         Config config = run.system().settings().config();
         EntityIdCollector ids = new EntityIdCollector(run, journal.plugin());
-        boolean isJdbc = JdbcTables.isJdbc(config, journal.plugin());
+        boolean isJdbc = JdbcPersistenceIds.isJdbc(config, journal.plugin());
         CompletionStage<?> listed =
                 isJdbc ? ids.addTable(JdbcTables::listJournal, journal.plugin()) : ids.addAll(journal.persistenceIds());
         String store = snapshots.plugin().orElse("");
-        if (!store.isEmpty() && JdbcTables.isJdbc(config, store)) {
+        if (!store.isEmpty() && JdbcPersistenceIds.isJdbc(config, store)) {
             listed = listed.thenCompose(done -> ids.addTable(JdbcTables::listSnapshots, store));
         }
         return listed.thenApply(done -> ids.checked(isJdbc || journal.isEmbedded()));

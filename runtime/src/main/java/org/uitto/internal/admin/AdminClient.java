@@ -108,11 +108,16 @@ public final class AdminClient {
 
     /** Lists the groups of the node at {@code contact}, sorted by name. */
     public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
+        return directory(contact, timeout).thenApply(Groups::groups);
+    }
+
+    /** Returns all groups of the node at {@code contact} as one page. */
+    public CompletionStage<Groups> directory(String contact, Duration timeout) {
         ActorSelection directory = selections.apply(settings.members().groupsPath(parseAddress(contact)));
         return groups(directory, Optional.empty(), new ArrayList<>(), timeout);
     }
 
-    private CompletionStage<List<GroupId>> groups(
+    private CompletionStage<Groups> groups(
             ActorSelection directory, Optional<GroupId> after, List<GroupId> collected, Duration timeout) {
         return CompletionStageConverter.of(
                         system,
@@ -123,7 +128,7 @@ public final class AdminClient {
                     collected.addAll(found.groups());
                     return found.more()
                             ? groups(directory, Optional.of(collected.get(collected.size() - 1)), collected, timeout)
-                            : CompletableFuture.completedFuture(List.copyOf(collected));
+                            : CompletableFuture.completedFuture(new Groups(collected, false, found.version()));
                 });
     }
 

@@ -6,10 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
+import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.role.GroupStatus;
 
-/** Confirms, before a bootstrap, that other nodes have no log of a group. Uses status requests, which every release supports. Thread-safe. */
+/** Confirms, before a bootstrap, that other nodes have no log of a group, and learns which protocol version they accept for it. Uses status requests, which every release supports. Thread-safe. */
 final class GroupAbsenceCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -34,11 +36,32 @@ final class GroupAbsenceCheck {
                 .toList();
     }
 
-    private CompletionStage<Boolean> isAbsentOn(String contact) {
-        return admin.groups(contact, TIMEOUT)
-                .thenCompose(groups -> groups.contains(group)
-                        ? admin.status(group, contact, false, TIMEOUT).thenApply(status -> isEmpty(status.group()))
-                        : CompletableFuture.completedFuture(true));
+    /** Returns the highest protocol version that all nodes accept; {@link ClusterVersion#PENDING} until all have confirmed. */
+    int version() {
+        return nodes.stream().mapToInt(node -> node.version).reduce(ProtocolVersion.PRESENT, Math::min);
+    }
+
+    /** Returns the version that a node accepts; {@link ClusterVersion#PENDING} if it may have the group. */
+    private CompletionStage<Integer> ask(String contact) {
+        return admin.directory(contact, TIMEOUT)
+                .thenCompose(directory -> isAbsentOn(contact, directory)
+                        .thenCombine(
+                                versionOf(contact, directory),
+                                (isAbsent, version) -> isAbsent ? version : ClusterVersion.PENDING));
+    }
+
+    private CompletionStage<Boolean> isAbsentOn(String contact, Groups directory) {
+        return directory.groups().contains(group)
+                ? admin.status(group, contact, false, TIMEOUT).thenApply(status -> isEmpty(status.group()))
+                : CompletableFuture.completedFuture(true);
+    }
+
+    /** A node of a release before 0.4 reports a version only in the status of a replica. */
+    private CompletionStage<Integer> versionOf(String contact, Groups directory) {
+        return directory.version().isPresent() || directory.groups().isEmpty()
+                ? CompletableFuture.completedFuture(directory.version().orElse(ProtocolVersion.FIRST))
+                : admin.status(directory.groups().get(0), contact, false, TIMEOUT)
+                        .thenApply(status -> status.group().version());
     }
 
     private static boolean isEmpty(GroupStatus status) {
@@ -49,7 +72,7 @@ final class GroupAbsenceCheck {
 
     private final class Node {
         final String contact;
-        private boolean isConfirmed;
+        volatile int version = ClusterVersion.PENDING;
         private boolean isAsking;
         private boolean wasSilent;
         private long askAtNanos = System.nanoTime();
@@ -59,22 +82,22 @@ final class GroupAbsenceCheck {
         }
 
         synchronized boolean poll() {
-            if (!isConfirmed && !isAsking && System.nanoTime() - askAtNanos >= 0) {
+            if (version == ClusterVersion.PENDING && !isAsking && System.nanoTime() - askAtNanos >= 0) {
                 isAsking = true;
-                var unused = isAbsentOn(contact).whenComplete((isAbsent, failure) -> {
+                var unused = ask(contact).whenComplete((accepted, failure) -> {
                     if (failure == null) {
-                        onReply(isAbsent);
+                        onReply(accepted);
                     } else {
                         onTimeout();
                     }
                 });
             }
-            return isConfirmed;
+            return version != ClusterVersion.PENDING;
         }
 
-        private synchronized void onReply(boolean isAbsent) {
+        private synchronized void onReply(int accepted) {
             isAsking = false;
-            isConfirmed = isAbsent && !wasSilent;
+            version = wasSilent ? ClusterVersion.PENDING : accepted;
             wasSilent = false;
             askAtNanos = System.nanoTime() + startTime.toNanos();
         }

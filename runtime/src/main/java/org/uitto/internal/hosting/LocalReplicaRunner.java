@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -15,13 +16,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.backup.internal.source.BackupSource;
@@ -117,6 +121,7 @@ public final class LocalReplicaRunner {
     private final Map<String, GroupId> byPersistenceId = new ConcurrentHashMap<>();
     private final Set<Class<?>> checkedBehaviors = ConcurrentHashMap.newKeySet();
     private final HostedGroups hosted;
+    private final ClusterVersion clusterVersion;
     private final ReplicaSupervisor supervisor;
     private final Optional<ActorRef<NodeHub.Message>> hub;
     private final Optional<ActorRef<StartPermitter.Message>> startPermitter;
@@ -164,10 +169,16 @@ public final class LocalReplicaRunner {
                 criticalActors,
                 this::onReplicaTerminated,
                 raft -> startPermitter.ifPresent(order -> order.tell(new StartPermitter.ClientWaiting(raft))));
+        this.clusterVersion = new ClusterVersion(
+                this::openVersionStore, () -> hosted.running().keySet(), awaitingStartPermit::contains);
         this.supervisor = new ReplicaSupervisor(system, hosted, criticalActors, this::start);
         settings.node().ifPresent(self -> {
             criticalActors.add(system.systemActorOf(
-                    GroupDirectory.create(() -> hosted.listed().keySet()), Members.GROUPS, raftProps()));
+                    GroupDirectory.create(
+                            () -> hosted.listed().keySet(),
+                            () -> OptionalInt.of(clusterVersion.orElse(ProtocolVersion.PRESENT))),
+                    Members.GROUPS,
+                    raftProps()));
             criticalActors.add(system.systemActorOf(
                     BackupSource.create(
                             group -> Optional.ofNullable(hosted.running().get(group))
@@ -366,6 +377,20 @@ public final class LocalReplicaRunner {
         checkedBehaviors.add(behavior.getClass());
     }
 
+    private IntConsumer openVersionStore(ClusterVersion owner) {
+        try {
+            prepareData();
+        } catch (SettingException e) {
+            owner.onNoRecord(
+                    Optional.empty()); // Without a journal there is no data. The start of a replica reports the
+            // setting.
+            return version -> {};
+        }
+        ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
+        return ClusterVersionStore.start(
+                settings.node().orElseThrow(), owner, props -> classic.systemActorOf(props, "uitto-version"));
+    }
+
     private synchronized void prepareData() {
         if (!isDataPrepared) {
             PersistencePluginStarter.prepare(system);
@@ -380,8 +405,7 @@ public final class LocalReplicaRunner {
         contacts.heardFrom(self, own.toString());
         awaitingStartPermit.add(group);
         localContacts.put(group, contacts);
-        AgreedProtocolVersion version =
-                new AgreedProtocolVersion(StateMachineDefinition.of(behavior).initialVersion());
+        AgreedProtocolVersion version = new AgreedProtocolVersion();
         version.whenAtLeast(ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
         RemovalObserver removal = new RemovalObserver(system, self, () -> supervisor.restart(group, start));
         ReplicaSetup setup = new ReplicaSetup(
@@ -393,7 +417,7 @@ public final class LocalReplicaRunner {
                         group,
                         self,
                         own,
-                        version.bootstrapWith(bootstrap),
+                        bootstrap,
                         contacts,
                         version,
                         StateMachineDefinition.of(behavior).inheritsState(),
@@ -492,6 +516,11 @@ public final class LocalReplicaRunner {
             ActorRef<StateMachineNotification> stateMachine) {
         ActorRef<NodeHub.Message> hub = this.hub.orElseThrow();
         Optional<EventHistoryLossCheck> history = historyCheck(group);
+        List<Contact> others = nodesOutside(bootstrap);
+        // The log of its parent shows that the group of a split is new.
+        boolean needsReplies = !inheritsState && !settings.bootstrapDelay().isZero();
+        GroupAbsenceCheck absence =
+                new GroupAbsenceCheck(admin, group, needsReplies ? others : List.of(), settings.bootstrapDelay());
         RaftSetup raftSetup = new RaftSetup(
                 group,
                 self,
@@ -499,7 +528,7 @@ public final class LocalReplicaRunner {
                 bootstrap,
                 settings.raft(),
                 new ArteryTransport(
-                        system, settings.members(), group, contacts, hub, discovery(group, bootstrap, inheritsState)),
+                        system, settings.members(), group, contacts, hub, discovery(bootstrap, others, absence)),
                 stateMachine,
                 System::nanoTime,
                 new SplittableRandom(),
@@ -508,11 +537,13 @@ public final class LocalReplicaRunner {
                         .and(supervisor.observer(group, own.start()))
                         .and(pluginWatcher)
                         .and(version)
+                        .and(clusterVersion.observer(group))
                         .and(removal)
                         .and(history.isPresent() ? history.get() : RoleObserver.NONE)
                         .and(clusterLog.observer(self)),
                 index -> history.map(check -> check.isCopied(index)).orElse(true),
-                inheritsState);
+                inheritsState,
+                () -> Math.min(settings.initialVersion(), clusterVersion.orElse(absence.version())));
         Behavior<RaftInput> behavior = Behaviors.setup(context -> {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));
             return raftSetup.behaviorWithPermit(startPermitter.orElseThrow(), () -> awaitingStartPermit.remove(group));
@@ -520,25 +551,28 @@ public final class LocalReplicaRunner {
         return new GroupMdc(group, self).on(RaftInput.class, behavior);
     }
 
-    /**
-     * Connecting is slow only right after this node has started. Later, a few heartbeat intervals are enough for a
-     * reply.
-     */
-    private ArteryTransport.Discovery discovery(GroupId group, Configuration bootstrap, boolean isFromSplit) {
+    private List<Contact> nodesOutside(Configuration bootstrap) {
         Set<Contact> others = new LinkedHashSet<>(settings.members().contacts().values());
         others.addAll(settings.contactPoints());
         bootstrap
                 .members()
                 .keySet()
                 .forEach(node -> settings.members().contactOf(node).ifPresent(others::remove));
+        return List.copyOf(others);
+    }
+
+    /**
+     * Connecting is slow only right after this node has started. Later, a few heartbeat intervals are enough for a
+     * reply.
+     */
+    private ArteryTransport.Discovery discovery(
+            Configuration bootstrap, List<Contact> others, GroupAbsenceCheck absence) {
+
         Duration shortest = settings.raft().electionTimeoutMin().dividedBy(others.isEmpty() ? 2 : 1);
         boolean isAlone = bootstrap.members().size() == 1 && others.isEmpty();
-        // The log of its parent shows that the group of a split is new.
-        boolean needsReplies = !isFromSplit && !settings.bootstrapDelay().isZero();
-        GroupAbsenceCheck absence = new GroupAbsenceCheck(
-                admin, group, needsReplies ? List.copyOf(others) : List.of(), settings.bootstrapDelay());
+
         return new ArteryTransport.Discovery(
-                List.copyOf(others),
+                others,
                 () -> {
                     Duration left = settings.bootstrapDelay().minusNanos(System.nanoTime() - startedAtNanos);
                     return isAlone || left.compareTo(shortest) < 0 ? shortest : left;

@@ -29,7 +29,7 @@ public final class PersistencePluginStarter {
      */
     public static void prepare(ActorSystem<?> system) {
         Config config = system.settings().config();
-        String journal = plugin(config, JOURNAL, DEFAULT_JOURNAL);
+        String journal = journal(config);
         String snapshotStore = plugin(config, SNAPSHOT_STORE, DEFAULT_SNAPSHOT_STORE);
         Config corrections = DatabaseSettings.corrections(config, List.of(journal, snapshotStore));
         if (!corrections.isEmpty()) {
@@ -46,9 +46,13 @@ public final class PersistencePluginStarter {
         Persistence persistence = Persistence.get(Adapter.toClassic(system));
         Config noOverrides = ConfigFactory.empty();
         return List.of(
-                Adapter.toTyped(persistence.journalFor(plugin(config, JOURNAL, DEFAULT_JOURNAL), noOverrides)),
+                Adapter.toTyped(persistence.journalFor(journal(config), noOverrides)),
                 Adapter.toTyped(persistence.snapshotStoreFor(
                         plugin(config, SNAPSHOT_STORE, DEFAULT_SNAPSHOT_STORE), noOverrides)));
+    }
+
+    static String journal(Config config) {
+        return plugin(config, JOURNAL, DEFAULT_JOURNAL);
     }
 
     /** @param ifEmpty the setting of Pekko's default plugin, used if {@code path} is empty */

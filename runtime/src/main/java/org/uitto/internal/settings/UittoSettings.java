@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.log.Member;
@@ -35,6 +36,7 @@ import org.uitto.role.internal.RaftSettings;
  * @param contactPoints the addresses at which a client or a joining node looks for the leader
  * @param expectedVoters the number of voters below which a group is reported; empty for {@code auto}
  * @param bootstrapDelay how long after its start a node looks for existing groups before it bootstraps one
+ * @param initialVersion the highest protocol version that a new group starts with
  * @param memberRefreshInterval how often a system that hosts no replica refreshes the member list
  * @param comparisonInterval the interval between comparisons of the replicas' states in a busy group; zero for never
  * @param events the retention of committed events
@@ -48,6 +50,7 @@ public record UittoSettings(
         RaftSettings raft,
         boolean detectsCrashes,
         Duration bootstrapDelay,
+        int initialVersion,
         String raftDispatcher,
         ReplicaSettings replica,
         String replicaDispatcher,
@@ -102,6 +105,7 @@ public record UittoSettings(
                         && !flag(config, "uitto.raft.lease-reads")
                         && !config.getString(TRANSPORT).equals("aeron-udp"), // Crash detection needs TCP connections.
                 durationOrOff(config, "uitto.raft.bootstrap-delay"),
+                initialVersion(config),
                 config.getString("uitto.raft.dispatcher"),
                 replica(config),
                 config.getString("uitto.replica.dispatcher"),
@@ -279,6 +283,23 @@ public record UittoSettings(
                 arrayBytes(config, "uitto.snapshot.buffer-bytes"),
                 durationOrOff(config, "uitto.raft.quiesce-after"),
                 ProtocolVersion.PRESENT);
+    }
+
+    private static int initialVersion(Config config) {
+        String path = "uitto.raft.initial-protocol-version";
+        String text = String.valueOf(config.getAnyRef(path));
+        if (text.equals("auto")) {
+            return ProtocolVersion.PRESENT;
+        }
+        return IntStream.rangeClosed(ProtocolVersion.FIRST, ProtocolVersion.PRESENT)
+                .filter(version -> text.equals(Integer.toString(version)))
+                .findFirst()
+                .orElseThrow(() -> SettingException.at(
+                        config,
+                        path,
+                        "\"" + text
+                                + "\" is not a protocol version of this release. Set it to auto, or to a whole number from 1 to "
+                                + ProtocolVersion.PRESENT + "; see docs/operate/upgrade.md."));
     }
 
     /** Returns the duration at {@code path}, or zero if it is {@code off}. */

@@ -19,26 +19,11 @@ public final class AgreedProtocolVersion implements RoleObserver {
     private record Waiter(int version, Runnable action) {}
 
     private final List<Waiter> waiters = new ArrayList<>();
-    private final int bootstrapVersion;
+
     private volatile int agreed = ProtocolVersion.FIRST;
 
     /** The index of the last configuration that was examined; used by the Raft actor only. */
     private long seenIndex = -1;
-
-    /** Creates the tracker of a group that is bootstrapped with the first version. */
-    public AgreedProtocolVersion() {
-        this(ProtocolVersion.FIRST);
-    }
-
-    /** @param bootstrapVersion the version that the group starts with if it does not exist yet */
-    public AgreedProtocolVersion(int bootstrapVersion) {
-        this.bootstrapVersion = bootstrapVersion;
-    }
-
-    /** Returns {@code members} with the version that a new group starts with. */
-    public Configuration bootstrapWith(Configuration members) {
-        return members.voters().isEmpty() ? members : members.speaking(bootstrapVersion);
-    }
 
     /** Returns the agreed version. */
     public int get() {
@@ -74,16 +59,12 @@ public final class AgreedProtocolVersion implements RoleObserver {
 
     @Override
     public void onTransition(RoleState before, Transition transition, LogView log) {
-        if (agreed < bootstrapVersion && transition.next() instanceof RoleState.Leader) {
-            // The first leader takes commands before its first configuration is committed.
-            int newest = log.configurationAt(Long.MAX_VALUE)
-                    .map(Configuration::version)
-                    .orElse(bootstrapVersion);
-            if (newest >= bootstrapVersion) {
-                advanceTo(bootstrapVersion);
-            }
-        }
         long index = log.configurationIndex();
+        if (index == 1 && transition.next().commitIndex() == 0) {
+            // The first leader takes commands before the first configuration is committed. All members have accepted
+            // its version.
+            log.configurationAt(index).map(Configuration::version).ifPresent(this::advanceTo);
+        }
         if (index != seenIndex && index <= transition.next().commitIndex()) { // Rare; this runs for each message.
             seenIndex = index;
             log.configurationAt(index).map(Configuration::version).ifPresent(this::advanceTo);

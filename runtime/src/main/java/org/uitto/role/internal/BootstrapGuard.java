@@ -53,7 +53,8 @@ final class BootstrapGuard {
 
     private boolean isDiscovering() {
         return node.nowNanos() - discoveryEndNanos < 0
-                || !node.setup.transport().unconfirmedNodes().isEmpty();
+                || !node.setup.transport().unconfirmedNodes().isEmpty()
+                || node.storages().initialVersion() == SenderGroupAndVersion.UNKNOWN_VERSION;
     }
 
     /** Returns whether {@code envelope} is held back. It is then delivered again when the guard opens. */
@@ -120,7 +121,7 @@ final class BootstrapGuard {
     }
 
     private void warnOfUnconfirmedNodes() {
-        if (!hasWarned) {
+        if (!hasWarned && !node.setup.transport().unconfirmedNodes().isEmpty()) {
             hasWarned = true;
             node.logger()
                     .warn(

@@ -3,6 +3,7 @@ package org.uitto.role.internal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.uitto.core.StorageView;
 import org.uitto.log.GroupIdentity;
@@ -43,6 +44,7 @@ final class PeerIncarnations implements StorageView {
     private final LongSupplier random;
     private final ForeignGroupFilter groupFilter;
     private final long silenceNanos;
+    private final IntSupplier initialVersion;
     private StorageRecord record;
     private NodeIncarnation ownIncarnation;
 
@@ -58,12 +60,14 @@ final class PeerIncarnations implements StorageView {
             NodeIncarnation ownIncarnation,
             LongSupplier random,
             ForeignGroupFilter groupFilter,
-            long silenceNanos) {
+            long silenceNanos,
+            IntSupplier initialVersion) {
         this.record = record;
         this.ownIncarnation = ownIncarnation;
         this.random = random;
         this.groupFilter = groupFilter;
         this.silenceNanos = silenceNanos;
+        this.initialVersion = initialVersion;
     }
 
     void apply(StorageSaved mutation) {
@@ -142,5 +146,10 @@ final class PeerIncarnations implements StorageView {
     @Override
     public StorageId unusedName() {
         return StorageId.drawn(random.getAsLong());
+    }
+
+    @Override
+    public int initialVersion() {
+        return initialVersion.getAsInt();
     }
 }

@@ -26,6 +26,7 @@ final class Peers {
     private final ForeignGroupFilter groupFilter;
     private final PeerIncarnations storages;
     private final LogView log;
+    private final DeclaredVersion version;
     private final GroupNameConflictTracker foreignNodes;
     private final long expiryNanos;
 
@@ -38,13 +39,14 @@ final class Peers {
         this.setup = setup;
         this.logger = logger;
         this.log = log;
+        this.version = new DeclaredVersion(setup, log);
         long maxTimeoutNanos = setup.settings().electionTimeoutMax().toNanos();
         this.expiryNanos = EXPIRY_TIMEOUTS * maxTimeoutNanos;
         this.groupFilter = new ForeignGroupFilter();
         this.foreignNodes = new GroupNameConflictTracker(expiryNanos);
         // A node with nothing else to send sends a hello on each election timeout.
-        this.storages =
-                new PeerIncarnations(record, ownStart, setup.random()::nextLong, groupFilter, 2 * maxTimeoutNanos);
+        this.storages = new PeerIncarnations(
+                record, ownStart, setup.random()::nextLong, groupFilter, 2 * maxTimeoutNanos, version::initial);
     }
 
     PeerIncarnations storages() {
@@ -54,9 +56,8 @@ final class Peers {
     /** Sends a message, without any guarantee of delivery. */
     void send(Outbound outbound) {
         setup.observer().onSent(outbound.to(), outbound.message());
-        SenderGroupAndVersion senderInfo = groupFilter
-                .senderInfoFor(outbound.to(), group())
-                .withVersion(setup.settings().version());
+        SenderGroupAndVersion senderInfo =
+                groupFilter.senderInfoFor(outbound.to(), group()).withVersion(version.inMessages(group().isPresent()));
         setup.transport()
                 .send(
                         outbound.to(),

@@ -1,5 +1,6 @@
 package org.uitto.role.internal;
 
+import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -24,6 +25,7 @@ import org.uitto.log.NodeId;
  * @param observer is called for each decision
  * @param isHistoryCopied see {@link org.uitto.core.NodeView#isHistoryCopied()}
  * @param inheritsState whether the state at index 0 comes from another group
+ * @param initialVersion the highest protocol version that the group may start with if it is new; 0 until that is known
  */
 public record RaftSetup(
         GroupId group,
@@ -37,8 +39,9 @@ public record RaftSetup(
         RandomGenerator random,
         RoleObserver observer,
         LongPredicate isHistoryCopied,
-        boolean inheritsState) {
-    /** Creates the setup of a group that starts with an empty state. */
+        boolean inheritsState,
+        IntSupplier initialVersion) {
+    /** Creates the setup of a group that starts with an empty state, and at most with the version of {@code configuration}. */
     public RaftSetup(
             GroupId group,
             NodeId self,
@@ -63,7 +66,8 @@ public record RaftSetup(
                 random,
                 observer,
                 isHistoryCopied,
-                false);
+                false,
+                configuration::version);
     }
 
     /** Returns a copy with an additional observer. */
@@ -80,7 +84,8 @@ public record RaftSetup(
                 random,
                 observer.and(other),
                 isHistoryCopied,
-                inheritsState);
+                inheritsState,
+                initialVersion);
     }
 
     /** Returns a Raft actor that waits for a start permit from {@code permitter}, and then runs {@code onPermit}. */

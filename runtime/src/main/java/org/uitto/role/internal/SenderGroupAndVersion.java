@@ -9,7 +9,7 @@ import org.uitto.log.ProtocolVersion;
  *
  * @param kind how much the message declares
  * @param group the identity of the sender's group; empty if the sender does not know or declare it
- * @param version the {@link ProtocolVersion} that the sender supports; {@link #UNKNOWN_VERSION} if it is not declared
+ * @param version the {@link ProtocolVersion} that the sender accepts, see {@link DeclaredVersion}; {@link #UNKNOWN_VERSION} if it is not declared
  */
 public record SenderGroupAndVersion(Kind kind, Optional<GroupIdentity> group, int version) {
     /** The amount of information that a message has about its sender's group. */

@@ -44,11 +44,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
-import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent.Happened;
-import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.importing.Lockers.Content;
 import org.uitto.entity.importing.Lockers.Put;
@@ -56,7 +54,6 @@ import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.journal.query.javadsl.SegmentReadJournal;
-import org.uitto.log.MembershipChange;
 import org.uitto.query.javadsl.ReplicatedReadJournal;
 import org.uitto.replicated.ReplicatedBehavior;
 
@@ -220,11 +217,6 @@ class MovedLockersTest {
         ClusterSharding sharding = ClusterSharding.get(system);
         sharding.init(Entity.of(key, context -> behavior.apply(persistenceId(context.getEntityId())))
                 .withGroups(1));
-        for (EntityGroup group : get(sharding.groups(key, TIMEOUT))) {
-            get(Raft.get(system)
-                    .operations()
-                    .changeMembers(group.name(), MembershipChange.NONE.agreeingOn(3), TIMEOUT));
-        }
     }
 
     private PersistenceId persistenceId(String entityId) {

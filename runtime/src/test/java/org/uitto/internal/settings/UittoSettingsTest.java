@@ -48,6 +48,18 @@ class UittoSettingsTest {
     }
 
     @Test
+    void acceptsOnlyKnownInitialVersions() throws IOException {
+        String path = "uitto.raft.initial-protocol-version";
+        assertEquals(2, UittoSettings.of(config(path + " = 2"), "system").initialVersion());
+        for (String wrong : List.of("0", "5", "0.3", "latest")) {
+            assertRefused(
+                    path + " = " + wrong,
+                    path + " ($FILE: 5): \"" + wrong
+                            + "\" is not a protocol version of this release. Set it to auto, or to a whole number from 1 to 4; see docs/operate/upgrade.md.");
+        }
+    }
+
+    @Test
     void parsesEventRetention() throws IOException {
         assertEquals(
                 new EventSettings(EventSettings.Scope.PORTED, Optional.empty()),

@@ -31,6 +31,7 @@ import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.NodeIncarnation;
@@ -175,7 +176,8 @@ final class NodeFixture implements AutoCloseable {
                     }
                 },
                 index -> true,
-                inheritsState);
+                inheritsState,
+                () -> ProtocolVersion.FIRST);
         node = kit.spawn(setup.behavior());
         return this;
     }

@@ -26,7 +26,8 @@ class PeerIncarnationsTest {
             new NodeIncarnation(new StorageId(1), 1, 1),
             () -> 7,
             new ForeignGroupFilter(),
-            SILENCE);
+            SILENCE,
+            () -> 1);
 
     private SenderIncarnation classify(NodeIncarnation start, long atNanos) {
         return incarnations.classify(

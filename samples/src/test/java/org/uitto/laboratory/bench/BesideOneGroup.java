@@ -5,10 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
-import org.uitto.log.ProtocolVersion;
 
 /**
- * Compares writes to 100 groups with writes to one, before and after {@code upgrade}. All loads run on the same three
+ * Compares writes to 100 groups with writes to one. All loads run on the same three
  * nodes, in short alternating turns. Run it with the Maven profile {@code versus}.
  */
 final class BesideOneGroup {
@@ -18,33 +17,26 @@ final class BesideOneGroup {
     /**
      * A load, and its rate in each measured round.
      *
-     * @param firstGroup the groups from {@link #GROUPS} on are upgraded
      * @param warmUpTurns the length of its turn during the warm-up; the code for many groups is compiled last
      */
-    private record Load(int firstGroup, int groups, int inFlight, int warmUpTurns, List<Long> rates) {
-        Load(int firstGroup, int groups, int inFlight, int warmUpTurns) {
-            this(firstGroup, groups, inFlight, warmUpTurns, new ArrayList<>());
+    private record Load(int groups, int inFlight, int warmUpTurns, List<Long> rates) {
+        Load(int groups, int inFlight, int warmUpTurns) {
+            this(groups, inFlight, warmUpTurns, new ArrayList<>());
         }
 
         long run(GroupsBench bench, int turns) throws Exception {
-            return bench.perSecond(firstGroup, groups, inFlight, TURN.multipliedBy(turns));
+            return bench.perSecond(0, groups, inFlight, TURN.multipliedBy(turns));
         }
     }
 
     private BesideOneGroup() {}
 
-    /** Arguments: rounds to warm up, of 15 s each, and rounds to measure, of 6 s each. */
+    /** Arguments: rounds to warm up, of 13 s each, and rounds to measure, of 3 s each. */
     public static void main(String[] arguments) throws Exception {
-        List<Load> loads = List.of(
-                new Load(0, 1, 256, 1),
-                new Load(GROUPS, 1, 256, 1),
-                new Load(0, GROUPS, 256, 3),
-                new Load(GROUPS, GROUPS, 256, 8),
-                new Load(0, 1, 1, 1),
-                new Load(GROUPS, 1, 1, 1));
-        try (GroupsBench bench = new GroupsBench(2 * GROUPS)) {
+        List<Load> loads = List.of(new Load(1, 256, 1), new Load(GROUPS, 256, 11), new Load(1, 1, 1));
+        try (GroupsBench bench = new GroupsBench(GROUPS)) {
             bench.start();
-            bench.upgrade(GROUPS, GROUPS);
+
             for (int round = -Integer.parseInt(arguments[0]); round < Integer.parseInt(arguments[1]); round++) {
                 List<Long> rates = new ArrayList<>();
                 for (Load load : loads) {
@@ -56,9 +48,8 @@ final class BesideOneGroup {
                 }
                 System.out.println("round " + round + ": " + rates);
             }
-            System.out.println(
-                    "groups | in flight | version | median writes/s | ratio to one group of version 1 (quartiles)");
-            loads.forEach(load -> print(load, loads.get(load.inFlight() == 1 ? 4 : 0)));
+            System.out.println("groups | in flight | median writes/s | ratio to one group (quartiles)");
+            loads.forEach(load -> print(load, loads.get(load.inFlight() == 1 ? 2 : 0)));
         }
     }
 
@@ -71,10 +62,9 @@ final class BesideOneGroup {
                 .toArray();
         System.out.printf(
                 Locale.ROOT,
-                "%d | %d | %d | %,d | %.2f (%.2f to %.2f)%n",
+                "%d | %d | %,d | %.2f (%.2f to %.2f)%n",
                 load.groups(),
                 load.inFlight(),
-                load.firstGroup() == 0 ? ProtocolVersion.FIRST : ProtocolVersion.PRESENT,
                 load.rates().stream().sorted().toList().get(count / 2),
                 ratios[count / 2],
                 ratios[count / 4],

@@ -72,11 +72,6 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
     }
 
     @Override
-    public int initialVersion() {
-        return thirdVersionReason.isPresent() || inheritsState() ? 3 : 1;
-    }
-
-    @Override
     public boolean inheritsState() {
         SliceRange range = setup.range();
         return range != null && range.number() >= range.groups();

@@ -35,11 +35,6 @@ final class ActorStateMachine<Command, Event, State>
         public Class<?> behaviorClass() {
             return behavior.getClass();
         }
-
-        @Override
-        public int initialVersion() {
-            return behavior instanceof ProtocolVersionAware aware ? aware.initialProtocolVersion() : 1;
-        }
     }
 
     private final ActorSystem<?> system;

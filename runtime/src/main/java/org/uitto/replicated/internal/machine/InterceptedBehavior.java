@@ -61,11 +61,6 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     }
 
     @Override
-    public int initialVersion() {
-        return StateMachineDefinition.of(behavior).initialVersion();
-    }
-
-    @Override
     protected State emptyState() {
         return Inside.emptyState(behavior);
     }

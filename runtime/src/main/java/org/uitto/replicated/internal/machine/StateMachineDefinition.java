@@ -27,7 +27,4 @@ public interface StateMachineDefinition<Command, Event, State> {
     default boolean inheritsState() {
         return false;
     }
-
-    /** Returns the lowest protocol version that a new group can use. */
-    int initialVersion();
 }

@@ -38,7 +38,6 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
-import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -249,9 +248,7 @@ public final class SimulatedCluster {
     public void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, NodeSettings own) {
         SimulatedNode node = world.node(id);
         Optional<NodeInvariants> checker = Optional.ofNullable(checkers.get(id));
-        AgreedProtocolVersion version = startsUpgraded
-                ? new AgreedProtocolVersion(ProtocolVersion.PRESENT)
-                : new AgreedProtocolVersion(StateMachineDefinition.of(behavior).initialVersion());
+        AgreedProtocolVersion version = new AgreedProtocolVersion();
         agreedVersions.put(id, version);
         ReplicaSetup setup = new ReplicaSetup(
                 id,
@@ -382,7 +379,9 @@ public final class SimulatedCluster {
                 GROUP,
                 id,
                 id.value(),
-                own.firstMembers().isMember(id) ? version.bootstrapWith(own.firstMembers()) : Configuration.UNKNOWN,
+                own.firstMembers().isMember(id)
+                        ? own.firstMembers().speaking(startsUpgraded ? ProtocolVersion.PRESENT : ProtocolVersion.FIRST)
+                        : Configuration.UNKNOWN,
                 settings.withVersion(versions.getOrDefault(id, settings.version())),
                 new Transport(id, hub),
                 notices,

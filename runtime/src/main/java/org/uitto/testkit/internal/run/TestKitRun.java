@@ -125,9 +125,7 @@ final class TestKitRun<Command, Event, State> {
                 setupRandom.chance(0.5) ? setupRandom.between(200, 5_000) : Long.MAX_VALUE,
                 SimulatedCluster.SessionBounds.GENEROUS,
                 this::observerOf);
-        if (settings.generator().isPresent() && setupRandom.chance(0.5)) {
-            cluster.startUpgraded();
-        }
+        cluster.startUpgraded();
         this.clients = new SimulatedClients<>(cluster, values, story);
         this.faults = new FaultInjector(cluster, this::start, story, false, coverage);
         this.replicas = new ReplicaMonitor(cluster, settings.name(), corruptor);

@@ -143,7 +143,7 @@ final class ScaleNode {
         String address = new ReplicaAddress(contact, 1).toString();
         GroupContacts contacts = new GroupContacts(cluster.settings().members());
         contacts.heardFrom(id(), address);
-        AgreedProtocolVersion version = new AgreedProtocolVersion(ProtocolVersion.THIRD);
+        AgreedProtocolVersion version = new AgreedProtocolVersion();
         ReplicaSetup setup = new ReplicaSetup(
                 id(),
                 cluster.settings().replica(),
@@ -153,7 +153,7 @@ final class ScaleNode {
                         group,
                         id(),
                         address,
-                        version.bootstrapWith(members),
+                        members.speaking(ProtocolVersion.THIRD),
                         cluster.settings().raft(),
                         new Transport(group, contacts),
                         notices,

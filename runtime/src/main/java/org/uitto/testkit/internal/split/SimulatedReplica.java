@@ -89,8 +89,7 @@ final class SimulatedReplica {
         this.contacts = new GroupContacts(new Members(cluster.system().name(), configured));
         contacts.heardFrom(self, address);
         ReplicatedBehavior<?, ?, ?> behavior = definition.factory().get();
-        this.version =
-                new AgreedProtocolVersion(StateMachineDefinition.of(behavior).initialVersion());
+        this.version = new AgreedProtocolVersion();
         boolean inheritsState = StateMachineDefinition.of(behavior).inheritsState();
         this.removal = new RemovalObserver(cluster.system(), self, this::stopForRestart);
         NodeInvariants checker = group.raft().watch(self);
@@ -167,9 +166,7 @@ final class SimulatedReplica {
                         () -> cluster.setup()
                                 .members()
                                 .forEach(node -> members.put(node, SplitCluster.memberAt(node))));
-        return members.containsKey(process.id())
-                ? version.bootstrapWith(Configuration.of(members))
-                : Configuration.UNKNOWN;
+        return members.containsKey(process.id()) ? Configuration.of(members) : Configuration.UNKNOWN;
     }
 
     /** Replicas that do not compare their states still use this to fetch an initial state. */
@@ -216,7 +213,8 @@ final class SimulatedReplica {
                         .and(removal)
                         .and(LogSilencer.ROLE),
                 index -> true,
-                inheritsState);
+                inheritsState,
+                bootstrap::version);
         return Behaviors.setup(context -> {
             LogSilencer.mute(context);
             hub.tell(new NodeHub.Hosted(group.id(), context.getSelf()));

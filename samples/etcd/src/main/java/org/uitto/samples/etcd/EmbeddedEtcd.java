@@ -3,7 +3,6 @@ package org.uitto.samples.etcd;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -24,7 +23,7 @@ import org.uitto.tools.server.ServingNode;
 public final class EmbeddedEtcd implements AutoCloseable {
     static final String LOOPBACK = ServiceCommand.LOOPBACK;
 
-    /** A setting, and an empty file that turns it on for a single node's data folder, which no earlier release has then used. */
+    /** A setting, and an empty file with which release 0.3 turned it on for a single node's data folder. */
     private static final String UPGRADE_ON_DEMAND = "upgrade-on-demand";
 
     private final ServingNode node;
@@ -46,8 +45,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
     /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
         Config settings = ServingNode.singleNodeConfig(data, "etcd");
-        boolean predatesUsers = Files.exists(journalOf(settings)) && !Files.exists(data.resolve(UPGRADE_ON_DEMAND));
-        return predatesUsers
+        return !Files.exists(data.resolve(UPGRADE_ON_DEMAND))
                 ? settings
                 : settings.withValue("uitto-etcd.auth." + UPGRADE_ON_DEMAND, ConfigValueFactory.fromAnyRef(true));
     }
@@ -72,21 +70,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
         EtcdDataFolder.check(journal, journal);
         EtcdDataFolder.check(journal, journal.resolveSibling(""));
         InetSocketAddress address = new InetSocketAddress(host, port == 0 ? LoopbackPorts.one() : port);
-        return new EmbeddedEtcd(ServingNode.start("an etcd", all, own.scheme(), address, system -> {
-            if (own.auth().upgradesOnDemand() && all.getObject("uitto.members").size() == 1) {
-                createMarker(journal.resolveSibling(UPGRADE_ON_DEMAND));
-            }
-            return EtcdServer.start(system, address, own);
-        }));
-    }
-
-    private static void createMarker(Path file) {
-        try {
-            Files.createDirectories(file.resolveSibling(""));
-            Files.write(file, new byte[0]);
-        } catch (IOException e) {
-            // The journal reports an unusable folder, with the remedy.
-        }
+        return new EmbeddedEtcd(ServingNode.start(
+                "an etcd", all, own.scheme(), address, system -> EtcdServer.start(system, address, own)));
     }
 
     /**

@@ -115,7 +115,10 @@ final class SnapshotImporter {
             LOG.info("The etcd snapshot {} was imported earlier. You can remove --import-snapshot.", path);
             return;
         }
-        retry(node::upgrade); // The store is unused, so there is no data to keep readable for an earlier release.
+        if (!retry(node::isUpgraded)) {
+            throw refusal(
+                    "the store has a protocol version below 3. Import into nodes with new data folders, or upgrade it first; see docs/operate/upgrade.md");
+        }
         snapshot.forEachBatch(batch -> {
             if (batch.number() >= progress.batchCount()) {
                 retry(() ->

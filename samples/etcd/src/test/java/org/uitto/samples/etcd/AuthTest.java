@@ -17,7 +17,6 @@ import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.options.PutOption;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -158,8 +157,7 @@ class AuthTest {
     @Tag("thorough")
     @Test
     void aStoreOfAnEarlierReleaseGetsNoUsersBeforeItIsUpgraded(@TempDir Path data) throws IOException {
-        start(data, Map.of()).close();
-        Files.delete(data.resolve("upgrade-on-demand"));
+        start(data, Map.of("uitto.raft.initial-protocol-version", 1)).close();
 
         try (EmbeddedEtcd old = start(data, Map.of())) {
             JsonClient client = JsonClient.of(old.endpoint());

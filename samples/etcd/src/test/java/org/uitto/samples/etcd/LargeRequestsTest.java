@@ -31,7 +31,15 @@ class LargeRequestsTest {
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        etcd = AuthTest.start(folder, Map.of("uitto-etcd.history.revisions", 1, "uitto-etcd.store-bytes", 5_500_000));
+        etcd = AuthTest.start(
+                folder,
+                Map.of(
+                        "uitto-etcd.history.revisions",
+                        1,
+                        "uitto-etcd.store-bytes",
+                        5_500_000,
+                        "uitto.raft.initial-protocol-version",
+                        1));
         client = JsonClient.of(etcd.endpoint());
     }
 

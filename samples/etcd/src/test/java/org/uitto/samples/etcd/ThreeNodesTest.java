@@ -19,10 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.Raft;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Tokens and alarms are the same on all nodes. */
@@ -59,17 +55,7 @@ class ThreeNodesTest {
     @Test
     void aTokenThatIsUsedOnOneNodeIsValidOnAnother(@TempDir Path folder) throws InterruptedException {
         start(folder, "uitto-etcd.auth.token-ttl = 30s", "uitto-etcd.auth.token-ttl = 2s", "");
-        await().pollInterval(Duration.ofMillis(100))
-                .until(() -> Raft.get(nodes.get(0).system())
-                                .operations()
-                                .changeMembers(
-                                        RevisionedStore.NAME,
-                                        MembershipChange.NONE.agreeingOn(ProtocolVersion.FOURTH),
-                                        Duration.ofSeconds(30))
-                                .toCompletableFuture()
-                                .join()
-                                .result()
-                        == MembershipOutcome.Result.DONE);
+
         JsonClient unused = JsonClient.of(nodes.get(0).endpoint()).enableAuth();
         JsonClient used = unused.login("root", "secret");
         long expiryMillis = System.currentTimeMillis() + 2_000;

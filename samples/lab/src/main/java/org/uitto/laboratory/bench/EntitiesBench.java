@@ -107,9 +107,7 @@ final class EntitiesBench implements AutoCloseable {
         for (String node : cluster.nodes()) {
             awaitReady(node);
         }
-        for (String group : groups.subList(1, groups.size())) {
-            entities.allowLargeSnapshots(group);
-        }
+
         Supplier<CompletionStage<Long>> anyEntity =
                 () -> entities.write(ThreadLocalRandom.current().nextInt(count));
         Supplier<CompletionStage<Long>> activeEntity =

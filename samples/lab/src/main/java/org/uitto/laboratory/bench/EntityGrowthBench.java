@@ -58,7 +58,7 @@ final class EntityGrowthBench implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         cluster.startAll();
         awaitCount();
-        entities.allowLargeSnapshots(TextEntity.KEY.group());
+
         for (int step = 1; step <= STEPS; step++) {
             Map<String, Object> figures = new LinkedHashMap<>();
             int target = (int) ((long) count * step / STEPS);

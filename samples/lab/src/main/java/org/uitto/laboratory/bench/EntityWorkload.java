@@ -8,20 +8,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.workload.TextEntity;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.MembershipOutcome;
 
 /** The entities of 100 bytes that the entity benchmarks create and write to. */
 final class EntityWorkload {
@@ -29,7 +24,7 @@ final class EntityWorkload {
     static final int PAYLOAD_BYTES = 100;
 
     private static final int FILL_IN_FLIGHT = 2048;
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
     private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
     private static final long MIN_HEAP_MIB = 2048;
     private static final long BASE_HEAP_MIB = 512;
@@ -49,27 +44,6 @@ final class EntityWorkload {
     /** Returns the JVM option that gives a node enough heap for {@code count} entities; see docs/operate/sizing.md. */
     static String heapOption(int count) {
         return "-Xmx" + Math.max(MIN_HEAP_MIB, BASE_HEAP_MIB + ((count * HEAP_BYTES_PER_ENTITY) >> 20)) + "m";
-    }
-
-    /**
-     * Upgrades {@code group} to protocol version 2. At version 1, a state above 256 MiB cannot be snapshotted, and the log would
-     * fill the heap. Retries, because the leader must first learn the versions of all members.
-     */
-    void allowLargeSnapshots(String group) throws InterruptedException, ExecutionException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + REPLY_TIMEOUT.toNanos();
-        while (true) {
-            MembershipOutcome outcome = Raft.get(client)
-                    .operations()
-                    .changeMembers(group, MembershipChange.NONE.agreeingOn(ProtocolVersion.SECOND), REPLY_TIMEOUT)
-                    .toCompletableFuture()
-                    .get();
-            if (outcome.result() == MembershipOutcome.Result.DONE) {
-                return;
-            } else if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException("The nodes of " + group + " did not agree on version 2: " + outcome);
-            }
-            TimeUnit.NANOSECONDS.sleep(RETRY_INTERVAL.toNanos());
-        }
     }
 
     CompletionStage<Long> write(int entity) {

@@ -25,9 +25,6 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.AppendLog;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.tools.commandline.ActorSystems;
 
@@ -85,7 +82,7 @@ final class GroupsBench implements AutoCloseable {
         awaitAll(node, GroupsBench::hasLeader);
         figures.put("restart_of_a_node_s", secondsSince(restartNanos));
         int active = Math.min(ACTIVE, count);
-        upgrade(0, active);
+
         perSecond(1, IN_FLIGHT, duration); // To warm up.
         perSecond(active, IN_FLIGHT, duration);
         figures.put("in_flight", IN_FLIGHT);
@@ -102,21 +99,6 @@ final class GroupsBench implements AutoCloseable {
         cluster.startAll();
         for (String node : cluster.nodes()) {
             awaitAll(node, GroupsBench::hasLeader);
-        }
-    }
-
-    /** Enables the latest protocol version in {@code active} groups from {@code first} on, so that their messages share batches. */
-    void upgrade(int first, int active) throws InterruptedException, ExecutionException {
-        MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT);
-        List<CompletionStage<MembershipOutcome>> outcomes = IntStream.range(first, first + active)
-                .mapToObj(i ->
-                        Raft.get(client).operations().changeMembers(AppendLog.NAME + "-" + i, upgrade, REPLY_TIMEOUT))
-                .toList();
-        for (CompletionStage<MembershipOutcome> each : outcomes) {
-            MembershipOutcome outcome = each.toCompletableFuture().get();
-            if (outcome.result() != MembershipOutcome.Result.DONE) {
-                throw new IllegalStateException("Cannot upgrade a group: " + outcome);
-            }
         }
     }
 

@@ -25,8 +25,6 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.LargeStore;
-import org.uitto.log.MembershipChange;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.role.GroupStatus;
@@ -142,7 +140,7 @@ final class StateBench implements AutoCloseable {
     /** Writes blobs in order until the state has its target size. */
     private void fill() throws InterruptedException, ExecutionException, TimeoutException {
         await(cluster.nodes().get(0), status -> status.group().leader().isPresent());
-        upgradeToVersion2();
+
         byte[] bytes = new byte[BLOB_BYTES];
         ThreadLocalRandom.current().nextBytes(bytes);
         int blobs = size.mebibytes() * (MIB / BLOB_BYTES);
@@ -158,24 +156,6 @@ final class StateBench implements AutoCloseable {
             if (last != null) {
                 last.get(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
-        }
-    }
-
-    /** Retries, because the upgrade is rejected until the leader knows the versions of all members. */
-    private void upgradeToVersion2() throws InterruptedException, ExecutionException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
-        while (true) {
-            MembershipOutcome outcome = Raft.get(client)
-                    .operations()
-                    .changeMembers(LargeStore.NAME, MembershipChange.NONE.agreeingOn(2), REPLY_TIMEOUT)
-                    .toCompletableFuture()
-                    .get();
-            if (outcome.result() == MembershipOutcome.Result.DONE) {
-                return;
-            } else if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException("the nodes did not agree on version 2: " + outcome);
-            }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 

@@ -86,18 +86,13 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
     private final ReplicaSetup setup;
     private final Listener listener;
     private final LeaderState leader;
-    private volatile IntSupplier protocolVersion = this::initialProtocolVersion;
+    private volatile IntSupplier protocolVersion = () -> VERSION_3;
     private boolean isRecovered;
 
     public ReplicatedRedis(ReplicaSetup setup, Listener listener) {
         this.setup = setup;
         this.listener = listener;
         this.leader = new LeaderState(setup, this::isVersion3);
-    }
-
-    @Override
-    public int initialProtocolVersion() {
-        return VERSION_3;
     }
 
     @Override

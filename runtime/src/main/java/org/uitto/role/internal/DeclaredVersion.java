@@ -1,0 +1,32 @@
+package org.uitto.role.internal;
+
+import org.uitto.log.Configuration;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.log.internal.LogView;
+
+/**
+ * Selects the protocol version that a replica declares to its peers. The first leader of a group starts it with the lowest version that
+ * any member declares, so while the group may still be new, a member declares the version that it wants the group to start with.
+ */
+record DeclaredVersion(RaftSetup setup, LogView log) {
+
+    /** Returns the highest version that this node accepts for the first configuration; 0 if it has not determined that yet. */
+    int initial() {
+        int wanted = log.configurationAt(Long.MAX_VALUE)
+                .map(Configuration::version)
+                .orElseGet(setup.initialVersion()::getAsInt);
+        if (wanted == SenderGroupAndVersion.UNKNOWN_VERSION) {
+            return wanted;
+        }
+        // An inherited state is already in the formats of the version that introduced splits.
+        int lowest = setup.inheritsState() ? ProtocolVersion.THIRD : ProtocolVersion.FIRST;
+        return Math.min(Math.max(wanted, lowest), setup.settings().version());
+    }
+
+    /** @param hasIdentity whether this node has recorded the group's identity, which is committed after the first configuration */
+    int inMessages(boolean hasIdentity) {
+        return hasIdentity || !setup.configuration().isVoter(setup.self())
+                ? setup.settings().version()
+                : initial();
+    }
+}

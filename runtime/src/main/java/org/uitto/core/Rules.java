@@ -92,7 +92,8 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         return ((Rules<?>) rules).complete(rule.apply(rules));
     }
 
-    private Transition complete(Transition transition) {
+    private Transition complete(Transition decided) {
+        Transition transition = new InheritedStateRules(node).check(decided);
         TermAndVote next = transition.next().current();
         Transition saved =
                 next.equals(state.current()) ? transition : transition.writeFirst(new TermAndVoteSaved(next));

@@ -11,14 +11,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.uitto.core.InvariantViolation;
 import org.uitto.core.NodeView;
-import org.uitto.core.PeerMessage.AppendEntriesReply;
-import org.uitto.core.PeerMessage.Conflict;
 import org.uitto.core.RoleState;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Rules;
 import org.uitto.core.Transition;
 import org.uitto.core.Transition.ElectionTimer;
-import org.uitto.core.Transition.Outbound;
 import org.uitto.log.Configuration;
 import org.uitto.log.LogMutation;
 import org.uitto.log.NodeId;
@@ -188,28 +185,10 @@ final class RoleContext {
         setup.observer().onTransition(before, transition, log);
         boolean restartsLater = transition.timer() == ElectionTimer.RESTART_ONCE_DURABLE;
         outbox.post(writes.lastTermWrite(), transition.sendNow(), () -> {});
-        List<Outbound> onceDurable = permitted(transition.sendOnceDurable());
-        outbox.post(writes.last(), onceDurable, restartsLater ? electionTimeout::restart : () -> {});
+        outbox.post(writes.last(), transition.sendOnceDurable(), restartsLater ? electionTimeout::restart : () -> {});
         transition.consequences().forEach(consequence -> consequence.accept(eventHandler));
         electionTimeout.apply(transition.timer());
         return transition.next();
-    }
-
-    /**
-     * Drops the acknowledgements of a learner that has no snapshot, if the log alone does not determine the state. It would otherwise
-     * be promoted, and could replace the last voter that has the state. To the rules, this is like the loss of a message.
-     */
-    private List<Outbound> permitted(List<Outbound> messages) {
-        if (!setup.inheritsState() || log.snapshot().isPresent()) {
-            return messages;
-        }
-        Configuration members = view.configuration();
-        boolean isLearner = members.isMember(setup.self()) && !members.isVoter(setup.self());
-        return messages.stream()
-                .filter(sent -> !(isLearner
-                        && sent.message() instanceof AppendEntriesReply reply
-                        && !(reply.outcome() instanceof Conflict)))
-                .toList();
     }
 
     /** Drops the messages that wait for writes before the last one, which has made this node non-voting. */

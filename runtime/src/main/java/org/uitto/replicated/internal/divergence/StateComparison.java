@@ -10,9 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -32,7 +29,6 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.CheckSchedu
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumComputed;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.NotComparable;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.RoundTimeout;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
@@ -58,26 +54,10 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     /** The replica's state at an entry that asks for a comparison. */
     private record Sample(long index, Participant proposer, Supplier<StateChecksum> checksum) {}
 
-    /**
-     * The parameters of the comparison.
-     *
-     * @param requestStatus requests Raft's status; see {@link #onStatus}
-     * @param propose appends entries to the log, if this node still leads in that term
-     * @param verdict receives this replica's verdict
-     * @param verification the verification of the state that this replica has restored
-     * @param isDisputed whether the last verdict found no majority
-     */
-    public record ComparisonSetup(
-            ConsistencyCheckSetup check,
-
-            Runnable requestStatus,
-            ObjLongConsumer<Payloads> propose,
-            Consumer<StateComparisonMessage> verdict,
-            StateVerification verification,
-            BooleanSupplier isDisputed) {}
-
     private final Participant self;
-    private final ComparisonSetup setup;
+    private final ConsistencyCheckSetup check;
+    private final Runnable requestStatus;
+    private final StateRepair repair;
     private final ComparisonBudget budget;
     private final CommittedState<?, ?> applied;
     private final ActorContext<ReplicaInput> context;
@@ -105,12 +85,24 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private @Nullable ComparisonRound round;
     private final List<ChecksumReport> earlyReports = new ArrayList<>();
 
-    /** Creates an idle instance. Only a leader starts comparisons. */
+    /**
+     * Creates an idle instance. Only a leader starts comparisons.
+     *
+     * @param requestStatus requests Raft's status; see {@link #onStatus}
+     * @param repair receives this replica's verdicts
+     */
     public StateComparison(
-            NodeId self, ComparisonSetup setup, CommittedState<?, ?> applied, ActorContext<ReplicaInput> context) {
-        this.self = new Participant(self, setup.check().contact());
-        this.setup = setup;
-        this.budget = setup.check().budget();
+            NodeId self,
+            ConsistencyCheckSetup check,
+            Runnable requestStatus,
+            StateRepair repair,
+            CommittedState<?, ?> applied,
+            ActorContext<ReplicaInput> context) {
+        this.self = new Participant(self, check.contact());
+        this.check = check;
+        this.requestStatus = requestStatus;
+        this.repair = repair;
+        this.budget = check.budget();
         this.applied = applied;
         this.context = context;
         this.schedule = new ComparisonSchedule(budget.interval(), budget.idleDelay(), budget.nowNanos());
@@ -128,7 +120,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     public void onRecovered(LogPosition last, boolean mayHaveOldNodes) {
         recoveredUpTo = last;
         if (applied.index() > 0 && applied.isComparable() && !budget.isOff()) { // Restored from a snapshot.
-            setup.verification().start(mayHaveOldNodes);
+            repair.verification().start(mayHaveOldNodes);
         }
     }
 
@@ -141,11 +133,11 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             schedule.onChange(budget.nowNanos());
             scheduleCheck();
         }
-        if (setup.verification()
+        if (repair.verification()
                 .isPending()) { // Requests wait for this comparison, so it does not wait for the budget.
-            setup.verification().hold();
+            repair.verification().hold();
             isProposing = true;
-            setup.requestStatus().run();
+            requestStatus.run();
         }
     }
 
@@ -218,26 +210,28 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
      */
     @Override
     public void onBudgetAvailable() {
-        setup.requestStatus().run();
+        requestStatus.run();
     }
 
-    /** Handles Raft's status, regardless of who requested it. */
-    public void onStatus(GroupStatus status) {
+    /** Handles Raft's status, regardless of who requested it. Returns the entry to propose, if a comparison starts. */
+    public Optional<Payloads> onStatus(GroupStatus status) {
+        Optional<Payloads> entry = Optional.empty();
         boolean leads = term > 0 && status.role() == GroupStatus.Role.LEADER && status.term() == term;
         boolean hasOthers = status.configuration().members().size() > 1;
         if (isProposing && leads && hasOthers) {
             members = status.configuration();
             schedule.onStarted(budget.nowNanos());
-            setup.propose().accept(Payloads.single(EntryKind.NO_OP, metadata()), term);
+            entry = Optional.of(Payloads.single(EntryKind.NO_OP, metadata()));
         } else if (isProposing && leads) { // The only member is its own majority.
-            setup.verdict().accept(new ComparisonResult(applied.index(), Verdict.ALIKE, List.of()));
+            repair.onVerdict(new ComparisonResult(applied.index(), Verdict.ALIKE, List.of()));
         }
         isProposing = false;
+        return entry;
     }
 
     /** A disputed group accepts no writes, so nothing else would start the comparison that ends the dispute. */
     private void repeatIfDisputed() {
-        if (!isRepeatScheduled && term > 0 && setup.isDisputed().getAsBoolean()) {
+        if (!isRepeatScheduled && term > 0 && repair.dispute().isPresent()) {
             isRepeatScheduled = true;
             sendLater(REPEAT_AFTER, new StateComparisonMessage.RepeatComparison());
         }
@@ -291,7 +285,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             earlyReports.clear();
         }
         if (!applied.isComparable()) { // Its code cannot apply all events, so its state differs for a known reason.
-            setup.verdict().accept(new NotComparable());
+            repair.onNotComparable();
             return;
         }
         Sample sample = new Sample(index, proposer, applied.checksum());
@@ -338,7 +332,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             } else {
                 send(computed.proposer(), report);
             }
-            if (setup.verification().isPending()) {
+            if (repair.verification().isPending()) {
                 sendLater(RESEND_AFTER, new VerdictOverdue(computed.proposer(), report, 1));
             }
         });
@@ -353,8 +347,8 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     @Override
     public void onVerdictOverdue(VerdictOverdue overdue) {
         if (overdue.attempt() == MAX_ATTEMPTS) {
-            setup.verification().end();
-        } else if (setup.verification().isPending()) {
+            repair.verification().end();
+        } else if (repair.verification().isPending()) {
             if (!overdue.proposer().equals(self)) {
                 send(overdue.proposer(), overdue.checksum());
             }
@@ -363,7 +357,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     }
 
     private void send(Participant to, StateComparisonMessage.Remote message) {
-        setup.check().network().accept(to.contact(), new Comparison(message));
+        check.network().accept(to.contact(), new Comparison(message));
     }
 
     /** Handles a replica's checksum. That replica may have applied the entry before this one. */
@@ -375,11 +369,9 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             sendVerdicts(open, open.isComplete());
             if (open.isDisputed() && !open.isComplete()) {
                 sendLater(REPORT_TIMEOUT, new RoundTimeout(open.index()));
-                if (term > 0
-                        && open.isInDoubt(self.node())
-                        && !setup.isDisputed().getAsBoolean()) {
+                if (term > 0 && open.isInDoubt(self.node()) && repair.dispute().isEmpty()) {
                     // Further writes would also replace each round before its timeout.
-                    setup.verification().holdFor(REPORT_TIMEOUT.multipliedBy(2));
+                    repair.verification().holdFor(REPORT_TIMEOUT.multipliedBy(2));
                 }
             }
         } else if (report.index() > applied.index()) {
@@ -401,14 +393,14 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         for (Map.Entry<Participant, ComparisonResult> each :
                 open.verdicts(isClosed).entrySet()) {
             if (each.getKey().equals(self)) {
-                setup.verdict().accept(each.getValue());
+                repair.onVerdict(each.getValue());
             } else {
                 send(each.getKey(), each.getValue());
             }
         }
         repeatIfDisputed();
         if (open.isComplete()) { // If that brought no verdict, the majority runs other classes.
-            setup.verdict().accept(new NotComparable());
+            repair.onNotComparable();
         }
     }
 }

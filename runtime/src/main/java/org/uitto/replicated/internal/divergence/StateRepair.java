@@ -5,25 +5,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.uitto.log.SnapshotInfo;
+import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.RetryRepair;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.state.Snapshotter;
 import org.uitto.role.internal.RaftInput;
-import org.uitto.role.internal.RaftInput.GetSnapshot;
-import org.uitto.role.internal.RaftInput.ReplaceState;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
 
 /**
  * Repairs a replica whose state has diverged from the majority's: reports the error, transfers leadership, and installs
- * a snapshot from a healthy replica. Also serves such snapshots to other replicas. Not thread-safe.
+ * a snapshot from a healthy replica. Not thread-safe.
  */
 public final class StateRepair implements StateComparisonMessage.RepairHandler {
     private static final String CAUSE =
@@ -35,9 +31,10 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(10);
     private static final int MAX_DOUBLINGS = 9;
 
-    private final Participant self;
+    private final NodeId self;
     private final ConsistencyCheckSetup check;
     private final Snapshotter snapshots;
+    private final SnapshotExchange exchange;
     private final ActorContext<ReplicaInput> context;
     private final Consumer<RaftInput> raft;
     private final StateVerification verification;
@@ -60,18 +57,17 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
     private boolean isRetryScheduled;
     private boolean isLeader;
 
-    /** The pending request of another replica for a snapshot. */
-    private @Nullable SnapshotRequest pendingRequest;
-
     public StateRepair(
-            Participant self,
+            NodeId self,
             ConsistencyCheckSetup check,
             Snapshotter snapshots,
+            SnapshotExchange exchange,
             ActorContext<ReplicaInput> context,
             Consumer<RaftInput> raft) {
         this.self = self;
         this.check = check;
         this.snapshots = snapshots;
+        this.exchange = exchange;
         this.context = context;
         this.raft = raft;
         this.verification = new StateVerification(
@@ -140,7 +136,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
 
     private void onMatch() {
         if (error.isPresent()) {
-            context.getLog().info("The state of {} on node {} matches the majority again", check.group(), self.node());
+            context.getLog().info("The state of {} on node {} matches the majority again", check.group(), self);
         }
         markHealthy();
         wasReplaced = false;
@@ -151,6 +147,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         error = Optional.empty();
         divergence = null;
         snapshots.setStateValid(true);
+        exchange.cancel();
     }
 
     private void onDispute(long index) {
@@ -159,7 +156,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
                 + " rejects commands and reads. Start any member that is down, or see \"State divergence\" in"
                 + " docs/operate/runbook.md." + CAUSE;
         if (error.isEmpty()) {
-            context.getLog().error("{} on node {}: {}", check.group(), self.node(), message);
+            context.getLog().error("{} on node {}: {}", check.group(), self, message);
         }
         error = error.or(() -> Optional.of(message));
     }
@@ -185,7 +182,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
                     "The replica is copying the state of the majority, and serves no reads until then; no action is needed.";
         }
         error = Optional.of(message);
-        context.getLog().error("{} on node {}: {}", check.group(), self.node(), message);
+        context.getLog().error("{} on node {}: {}", check.group(), self, message);
         requestRepair();
     }
 
@@ -195,11 +192,12 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         if (verdict == null) {
             return;
         } else if (isLeader) {
+            exchange.cancel();
             raft.accept(new TransferLeadership(Optional.empty()));
         } else if (check.budget().nowNanos() - notBeforeNanos >= 0) {
             Participant source =
                     verdict.sources().get(requestCount++ % verdict.sources().size());
-            send(source, new SnapshotRequest(self, snapshots.latestIndex()));
+            exchange.request(source.contact(), snapshots.latestIndex());
         }
         if (!isRetryScheduled) {
             isRetryScheduled = true;
@@ -211,41 +209,6 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
     public void onRetryRepair() {
         isRetryScheduled = false;
         requestRepair();
-    }
-
-    private void send(Participant to, StateComparisonMessage.Remote message) {
-        check.network().accept(to.contact(), new Comparison(message));
-    }
-
-    /** Handles the snapshot request of a diverged replica. */
-    @Override
-    public void onSnapshotRequest(SnapshotRequest request) {
-        if (!isDiverged()) {
-            pendingRequest = request;
-            raft.accept(new GetSnapshot());
-        }
-    }
-
-    /** Offers the current snapshot to the requester. If it is too old, takes a new one for the requester's retry. */
-    public void onSnapshotInUse(Optional<SnapshotInfo> snapshot) {
-        SnapshotRequest request = pendingRequest;
-        pendingRequest = null;
-        if (request == null) {
-            return;
-        }
-        Optional<SnapshotInfo> good = snapshot.filter(info -> info.position().index() >= request.minIndex());
-        if (good.isPresent()) {
-            send(request.from(), new SnapshotOffer(self.node(), good.get()));
-        } else {
-            snapshots.request(context.getSystem().ignoreRef());
-        }
-    }
-
-    @Override
-    public void onSnapshotOffer(SnapshotOffer offer) {
-        if (isDiverged() && !isLeader) {
-            raft.accept(new ReplaceState(offer.snapshot(), offer.source()));
-        }
     }
 
     /**
@@ -265,14 +228,14 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
                                     + " it. Equal states serialize to different bytes, so this node stops comparing them until it"
                                     + " is restarted. Use collections with a defined order.",
                             check.group(),
-                            self.node(),
+                            self,
                             index);
         } else {
             context.getLog()
                     .warn(
                             "The state of {} on node {} was replaced by the majority's at index {}",
                             check.group(),
-                            self.node(),
+                            self,
                             index);
         }
     }

@@ -46,8 +46,6 @@ public final class GroupMemoryLimit {
     private boolean hasReported;
 
     /**
-     * Subscribes the replica of {@code context} to {@link CheckMemory}, until {@link #stop}.
-     *
      * @param leaderContact supplies the address of the leader; empty unless this node is a member that follows one
      * @param network sends a message to the replica at an address
      */
@@ -67,6 +65,10 @@ public final class GroupMemoryLimit {
         this.nanoTime = Platform.of(context.getSystem())::nanoTime;
         ActorRef<ReplicaInput> replica = context.getSelf();
         this.listener = () -> replica.tell(new CheckMemory());
+    }
+
+    /** Subscribes the replica to {@link CheckMemory}, until {@link #stop}. */
+    public void start() {
         heap.subscribe(listener);
         if (heap.isFull()) {
             listener.run();

@@ -21,6 +21,9 @@ import org.uitto.role.internal.StateMachineNotification;
 
 /** The messages of the actor that runs a replicated behavior on one node. */
 public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, DeadLetterSuppression {
+    /** A message that the replica ignores once it has left the phase that expects it. */
+    sealed interface OfOnePhase extends ReplicaInput {}
+
     /**
      * Asks the leader to open a session, in which the proxy's commands are deduplicated. The reply is
      * {@link ProxyInput.SessionOpened}, or {@link ProxyInput.LeaderInfo} if this node is not the leader.
@@ -67,16 +70,16 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /** Reports that the proxy of {@code session} has delivered the replies to all commands below {@code firstUnanswered}. */
-    record Acknowledgement(long session, long firstUnanswered) implements ReplicaInput {}
+    record Acknowledgement(long session, long firstUnanswered) implements OfOnePhase {}
 
     /** Reports that the messages of the first {@code stepCount} side effects of {@code term} have reached {@code address}. Local only. */
-    record Flushed(long term, Address address, long stepCount) implements ReplicaInput {}
+    record Flushed(long term, Address address, long stepCount) implements OfOnePhase {}
 
     /** Repeats the requests for acknowledgements and flushes. The leader of {@code term} sends it to itself. */
-    record CheckDeliveries(long term) implements ReplicaInput {}
+    record CheckDeliveries(long term) implements OfOnePhase {}
 
     /** Frees the results that idle sessions hold. The leader of {@code term} sends it to itself. */
-    record FreeIdleSessions(long term) implements ReplicaInput {}
+    record FreeIdleSessions(long term) implements OfOnePhase {}
 
     /**
      * Asks the leader for a read index that covers every write acknowledged so far. The reply is
@@ -121,10 +124,10 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /** Delivers the state at index 0 of a group that inherits it from another. Local only. */
-    record StateInherited(Object state) implements ReplicaInput {}
+    record StateInherited(Object state) implements OfOnePhase {}
 
     /** Reminds a replica that it may still lack its inherited state. It sends this to itself. */
-    record CheckInheritedState() implements ReplicaInput {}
+    record CheckInheritedState() implements OfOnePhase {}
 
     /** The commands of a batch, as objects or serialized. */
     sealed interface CommandPayload {
@@ -196,7 +199,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * Retries the leadership transfer of a leader of {@code term} whose classes are outdated. The replica sends it to
      * itself.
      */
-    record RetryOutdatedTransfer(long term) implements ReplicaInput {}
+    record RetryOutdatedTransfer(long term) implements OfOnePhase {}
 
     /** Stops this replica and keeps its data. Local only. */
     record StopReplica() implements ReplicaInput {}
@@ -225,13 +228,13 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     record SnapshotPrepared(@Nullable Throwable failure) implements ReplicaInput {}
 
     /** Triggers the next step of a {@link ClockCorrection}. The replica sends it to itself. */
-    record ContinueClockCorrection() implements ReplicaInput {}
+    record ContinueClockCorrection() implements OfOnePhase {}
 
     /** Makes the replica act on the memory limit of its node. Local only. */
     record CheckMemory() implements ReplicaInput {}
 
     /** A timer of the behavior has fired. The replica sends it to itself. */
-    record TimerFired(Object key) implements ReplicaInput {}
+    record TimerFired(Object key) implements OfOnePhase {}
 
     /**
      * Requests committed events. The reply is a page of events as soon as there are any; a page that starts later if

@@ -12,7 +12,7 @@ import org.uitto.log.SnapshotInfo;
  */
 public sealed interface StateComparisonMessage {
     /** Calls the handler of this message. */
-    void dispatch(ComparisonHandler comparison, RepairHandler repair);
+    void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots);
 
     /** Handles the messages that compare checksums. */
     interface ComparisonHandler {
@@ -35,15 +35,18 @@ public sealed interface StateComparisonMessage {
     interface RepairHandler {
         void onVerdict(ComparisonResult result);
 
-        void onSnapshotRequest(SnapshotRequest message);
-
-        void onSnapshotOffer(SnapshotOffer message);
-
         void onNotComparable();
 
         void onHoldExpired(int number);
 
         void onRetryRepair();
+    }
+
+    /** Handles the messages with which one replica obtains the snapshot of another. */
+    interface SnapshotHandler {
+        void onSnapshotRequest(SnapshotRequest message);
+
+        void onSnapshotOffer(SnapshotOffer message);
     }
 
     /** A message between nodes. */
@@ -66,7 +69,7 @@ public sealed interface StateComparisonMessage {
     /** Reports the checksum of the state at {@code index} to the proposer of that comparison. */
     record ChecksumReport(Participant from, long index, StateChecksum state) implements Remote {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onChecksumReport(this);
         }
     }
@@ -92,7 +95,7 @@ public sealed interface StateComparisonMessage {
         }
 
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             repair.onVerdict(this);
         }
     }
@@ -104,16 +107,16 @@ public sealed interface StateComparisonMessage {
      */
     record SnapshotRequest(Participant from, long minIndex) implements Remote {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            repair.onSnapshotRequest(this);
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
+            snapshots.onSnapshotRequest(this);
         }
     }
 
     /** The reply to {@link SnapshotRequest}: the snapshot can be fetched from {@code source} like any other. */
     record SnapshotOffer(NodeId source, SnapshotInfo snapshot) implements Remote {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            repair.onSnapshotOffer(this);
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
+            snapshots.onSnapshotOffer(this);
         }
     }
 
@@ -127,7 +130,7 @@ public sealed interface StateComparisonMessage {
     record ChecksumComputed(long index, Participant proposer, Optional<StateChecksum> state, long costNanos)
             implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onChecksumComputed(this);
         }
     }
@@ -135,7 +138,7 @@ public sealed interface StateComparisonMessage {
     /** No verdict on the restored state is to be expected. */
     record NotComparable() implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             repair.onNotComparable();
         }
     }
@@ -143,7 +146,7 @@ public sealed interface StateComparisonMessage {
     /** Requests have waited long enough for the verification of the restored state. */
     record HoldExpired(int number) implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             repair.onHoldExpired(number);
         }
     }
@@ -152,7 +155,7 @@ public sealed interface StateComparisonMessage {
     record VerdictOverdue(Participant proposer, ChecksumReport checksum, int attempt)
             implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onVerdictOverdue(this);
         }
     }
@@ -160,7 +163,7 @@ public sealed interface StateComparisonMessage {
     /** A comparison may be due. */
     record CheckSchedule() implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onCheckSchedule();
         }
     }
@@ -168,7 +171,7 @@ public sealed interface StateComparisonMessage {
     /** A dispute has lasted long enough to compare the states again. */
     record RepeatComparison() implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onRepeatComparison();
         }
     }
@@ -176,7 +179,7 @@ public sealed interface StateComparisonMessage {
     /** The budget that was reserved for this group's comparison is now available. */
     record BudgetAvailable() implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onBudgetAvailable();
         }
     }
@@ -184,7 +187,7 @@ public sealed interface StateComparisonMessage {
     /** The time for reporting checksums for the comparison at {@code index} is over. */
     record RoundTimeout(long index) implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onRoundTimeout(this);
         }
     }
@@ -192,7 +195,7 @@ public sealed interface StateComparisonMessage {
     /** A diverged replica retries its repair. */
     record RetryRepair() implements StateComparisonMessage {
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             repair.onRetryRepair();
         }
     }

@@ -3,18 +3,14 @@ package org.uitto.replicated.internal.replica;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.function.BooleanSupplier;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Payloads;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.machine.Lifecycle;
-import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ContinueClockCorrection;
 import org.uitto.replicated.internal.state.LeaderTermState;
+import org.uitto.role.internal.RaftInput;
 
 /**
  * Corrects, on the leader, what was scheduled by a clock that was ahead: first the stored timers of entities, then the group's time. In
@@ -25,80 +21,63 @@ final class ClockCorrection<Command, State> {
     private static final int TIMERS_PER_STEP = 256;
     private static final Duration PAUSE = Duration.ofMillis(10);
 
-    private final ReplicaSetup setup;
-    private final Lifecycle<Command, State> lifecycle;
-    private final CommandEndpoint<Command, ?, State> endpoint;
-    private final BooleanSupplier holdsCommands;
-    private final ActorContext<ReplicaInput> context;
-    private final TimerScheduler<ReplicaInput> scheduler;
+    private final ReplicaContext<Command, ?, State> replica;
+    private final LeaderTermState<Command, ?, State> leadership;
 
     /** The commands that are left; null unless a correction is in progress. */
     private @Nullable Iterator<Command> remaining;
 
-    private long term;
-
-    ClockCorrection(
-            ReplicaSetup setup,
-            Lifecycle<Command, State> lifecycle,
-            CommandEndpoint<Command, ?, State> endpoint,
-            BooleanSupplier holdsCommands,
-            ActorContext<ReplicaInput> context,
-            TimerScheduler<ReplicaInput> scheduler) {
-        this.setup = setup;
-        this.lifecycle = lifecycle;
-        this.endpoint = endpoint;
-        this.holdsCommands = holdsCommands;
-        this.context = context;
-        this.scheduler = scheduler;
+    ClockCorrection(ReplicaContext<Command, ?, State> replica, LeaderTermState<Command, ?, State> leadership) {
+        this.replica = replica;
+        this.leadership = leadership;
     }
 
-    /** Starts a correction if this node leads and the group's time is ahead of its clock. */
+    /** Starts a correction if the group's time is ahead of its clock. */
     void check() {
-        LeaderTermState<Command, ?, State> leadership = endpoint.leadership();
-        long setbackMillis = leadership == null ? 0 : leadership.takeSetback();
-        if (leadership != null && setbackMillis > 0) {
-            context.getLog()
+        long setbackMillis = leadership.takeSetback();
+        if (setbackMillis > 0) {
+            replica.actor
+                    .getLog()
                     .warn(
                             "The time of group {} is {} ms ahead of the clock of its leader {}; its timers are rescheduled. A clock is or was wrong: check the time synchronization (NTP).",
-                            setup.consistencyCheck().group(),
+                            replica.setup.consistencyCheck().group(),
                             setbackMillis,
-                            setup.self());
-            term = leadership.term();
-            remaining = lifecycle.timerCorrections(leadership.speculativeState());
+                            replica.setup.self());
+            remaining = replica.machine.lifecycle().timerCorrections(leadership.speculativeState());
             continueLater();
         }
     }
 
     private void continueLater() {
-        scheduler.startSingleTimer(new ContinueClockCorrection(), PAUSE);
+        replica.scheduler.startSingleTimer(new ContinueClockCorrection(), PAUSE);
     }
 
-    /** Handles the next few commands, or finishes. */
-    void step() {
-        LeaderTermState<Command, ?, State> leadership = endpoint.leadership();
+    /** Handles the next few commands, or finishes, unless timers are {@code held}. */
+    void step(boolean held) {
         Iterator<Command> commands = remaining;
-        if (leadership == null || leadership.term() != term || commands == null) {
-            remaining = null;
-        } else if (endpoint.isTransferring() || holdsCommands.getAsBoolean()) {
+        if (commands == null) {
+            return; // An earlier leadership has scheduled this step.
+        } else if (held) {
             continueLater();
         } else if (commands.hasNext()) {
             for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext() && !leadership.isFull(); i++) {
-                leadership.handleInternal(commands.next(), context.getSystem().ignoreRef());
+                leadership.handleInternal(
+                        commands.next(), replica.actor.getSystem().ignoreRef());
             }
             continueLater();
         } else {
             remaining = null;
-            if (setup.version().isAtLeast(ProtocolVersion.THIRD)) {
+            if (replica.setup.version().isAtLeast(ProtocolVersion.THIRD)) {
                 byte[] time = ByteBuffer.allocate(Long.BYTES)
-                        .putLong(setup.clock().getAsLong())
+                        .putLong(replica.setup.clock().getAsLong())
                         .array();
-                endpoint.proposeInternal(
+                replica.raft.tell(new RaftInput.Propose(
+                        leadership.term(),
                         Payloads.single(
                                 EntryKind.NO_OP,
                                 EntryMetadata.NONE
                                         .with(EntryMetadata.TIME_SET_BACK, time)
-                                        .toBytes()),
-                        term);
+                                        .toBytes())));
             }
         }
     }

@@ -67,7 +67,6 @@ public final class CommittedState<Event, State> {
     private UnknownDataTracker skipped = new UnknownDataTracker();
     private Lineage lineage = Lineage.UNKNOWN;
     private long index;
-    private boolean isBroken;
     private long replayEndsAtIndex;
     private Optional<NodeId> leader = Optional.empty();
 
@@ -111,7 +110,6 @@ public final class CommittedState<Event, State> {
 
     /** Releases the state of a replica that halts for lack of memory. */
     public void discard() {
-        markBroken();
         state = machine.emptyState();
     }
 
@@ -188,18 +186,6 @@ public final class CommittedState<Event, State> {
     /** Returns the index of the last applied entry; 0 before the first. */
     public long index() {
         return index;
-    }
-
-    /**
-     * Records that a committed entry could not be applied, so the state has permanently diverged from the other
-     * replicas.
-     */
-    public void markBroken() {
-        isBroken = true;
-    }
-
-    public boolean isBroken() {
-        return isBroken;
     }
 
     /** Sets the remote leader whose classes write the next entries; empty if unknown. */

@@ -1,10 +1,8 @@
 package org.uitto.replicated.internal.state;
 
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -35,13 +33,11 @@ import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
 import org.uitto.replicated.internal.session.CommandEntry;
@@ -65,9 +61,6 @@ import org.uitto.replicated.internal.state.HandledCommand.Unconfirmed;
 public final class LeaderTermState<Command, Event, State> {
     /** Larger than the difference between the bounded clocks of two nodes. */
     static final long CLOCK_TOLERANCE_MILLIS = 3_000;
-
-    /** A ReadIndex request that waits for the confirmation of {@code ticket}. */
-    private record ReadIndexRequest(ActorRef<ProxyInput> proxy, long proxyTicket, long ticket) {}
 
     /**
      * The parameters of a leadership.
@@ -114,22 +107,18 @@ public final class LeaderTermState<Command, Event, State> {
     private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
     private final Effect<Event, State> noEffect = Inside.effect(List.of(), List.of());
 
-    private final PendingEffects<Event, State> waiting = new PendingEffects<>();
+    private final LeadershipConfirmations confirmations = new LeadershipConfirmations();
+    private final PendingEffects<Event, State> waiting = new PendingEffects<>(confirmations);
     private State speculative;
     private long timeMillis;
     private long setbackMillis;
-    private long nextTicket = 1;
     private long nextInternalNumber = 1;
-    private long nextLeaseTicket = -1;
 
     private final Queue<ActorRef<ProxyInput>> sessionRequesters = new ArrayDeque<>();
-    private final Queue<ReadIndexRequest> readIndexRequests = new ArrayDeque<>();
-    private final Map<Long, ReadBatch> leaseReads = new HashMap<>();
 
     // The entries that the commands of the current batch propose.
     private Payloads.Builder proposals = new Payloads.Builder();
 
-    private boolean needsConfirmation;
     private boolean isCleanupScheduled;
 
     /** @param uncommitted the result of the uncommitted part of the log when this leadership began */
@@ -176,30 +165,8 @@ public final class LeaderTermState<Command, Event, State> {
         replies.tell(sessionRequesters.remove(), new SessionOpened(session));
     }
 
-    /** Sends {@code proxy} a read index once this node's leadership is confirmed. */
-    public void requestReadIndex(ActorRef<ProxyInput> proxy, long proxyTicket) {
-        needsConfirmation = true;
-        readIndexRequests.add(new ReadIndexRequest(proxy, proxyTicket, nextTicket));
-    }
-
-    /**
-     * Registers {@code reads} to wait for a confirmation, by lease if possible. Returns its ticket, which is negative.
-     */
-    public long awaitLease(ReadBatch reads) {
-        leaseReads.put(nextLeaseTicket, reads);
-        return nextLeaseTicket--;
-    }
-
-    /** Removes and returns the reads that waited for the confirmed {@code ticket}. */
-    public Optional<ReadBatch> leaseConfirmed(long ticket) {
-        return Optional.ofNullable(leaseReads.remove(ticket));
-    }
-
-    /** Removes and returns all reads that wait for a lease, or for a confirmation instead of it. */
-    public List<ReadBatch> takeLeaseReads() {
-        List<ReadBatch> taken = List.copyOf(leaseReads.values());
-        leaseReads.clear();
-        return taken;
+    public LeadershipConfirmations confirmations() {
+        return confirmations;
     }
 
     private void advanceTime() {
@@ -335,9 +302,9 @@ public final class LeaderTermState<Command, Event, State> {
         boolean mustWait = session.mustWait(origin.number());
         if (!mustWait && deduplicator.isDuplicate(session, origin)) {
             if (!session.hasPassed(origin.number()) && EffectRunner.isTracked(origin)) {
-                needsConfirmation = true;
                 ReadOnlyResult none = new ReadOnlyResult(origin, null, null, replySerializer);
-                waiting.add(new Unconfirmed<>(none, entityId, noEffect, speculative, nextTicket).asRepeated());
+                waiting.add(new Unconfirmed<>(none, entityId, noEffect, speculative, confirmations.awaitQuorum())
+                        .asRepeated());
             }
             origin.handling().ended("repeated");
         } else if (isFull()) {
@@ -458,8 +425,7 @@ public final class LeaderTermState<Command, Event, State> {
         } else if (Inside.steps(effect).isEmpty()) {
             return;
         }
-        needsConfirmation = true;
-        waiting.add(new Unconfirmed<>(result, entityId, effect, speculative, nextTicket));
+        waiting.add(new Unconfirmed<>(result, entityId, effect, speculative, confirmations.awaitQuorum()));
     }
 
     /**
@@ -583,18 +549,6 @@ public final class LeaderTermState<Command, Event, State> {
         return Optional.of(payloads);
     }
 
-    /**
-     * Returns the ticket of the leadership confirmation that the commands handled since the last call need, if any
-     * does.
-     */
-    public Optional<Long> takeConfirmation() {
-        if (!needsConfirmation) {
-            return Optional.empty();
-        }
-        needsConfirmation = false;
-        return Optional.of(nextTicket++);
-    }
-
     /** Marks the oldest uncommitted command of this term as committed, and returns it. */
     Proposed<Event, State> committed() {
         Proposed<Event, State> proposed = waiting.committed();
@@ -602,18 +556,6 @@ public final class LeaderTermState<Command, Event, State> {
             proposed.origin.handling().committed(setup.appliedIndex().getAsLong());
         }
         return proposed;
-    }
-
-    /** Records that leadership is confirmed for this ticket and all earlier ones. */
-    public void confirmed(long ticket) {
-        waiting.confirmed(ticket);
-        while (!readIndexRequests.isEmpty() && readIndexRequests.element().ticket() <= ticket) {
-            ReadIndexRequest request = readIndexRequests.remove();
-            replies.tell(
-                    request.proxy(),
-                    new ReadIndexReply(
-                            request.proxyTicket(), setup.appliedIndex().getAsLong()));
-        }
     }
 
     /** Runs the side effects that are ready, in command order, and sends the results. */

@@ -23,7 +23,11 @@ final class PendingEffects<Event, State> {
     private long firstUncommitted;
     private long end;
     private long uncommittedBytes;
-    private long confirmedTicket;
+    private final LeadershipConfirmations confirmations;
+
+    PendingEffects(LeadershipConfirmations confirmations) {
+        this.confirmations = confirmations;
+    }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
     private static <Event, State> @Nullable HandledCommand<Event, State>[] newRing(int length) {
@@ -70,11 +74,6 @@ final class PendingEffects<Event, State> {
         throw new NoSuchElementException("A log entry was committed, but the leader has no pending command for it");
     }
 
-    /** Records that leadership is confirmed for this ticket and all earlier ones. */
-    void confirmed(long ticket) {
-        confirmedTicket = Math.max(confirmedTicket, ticket);
-    }
-
     /** Removes and returns the first command if it is ready; otherwise returns null. */
     @Nullable
     HandledCommand<Event, State> nextReady() {
@@ -89,7 +88,7 @@ final class PendingEffects<Event, State> {
 
     private boolean isReady(HandledCommand<Event, State> next) {
         return next instanceof Unconfirmed<Event, State> unconfirmed
-                ? unconfirmed.ticket <= confirmedTicket
+                ? confirmations.isConfirmed(unconfirmed.ticket)
                 : first < firstUncommitted;
     }
 

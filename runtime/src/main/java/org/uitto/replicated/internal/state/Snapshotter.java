@@ -128,6 +128,10 @@ public final class Snapshotter {
         isStateValid = isValid;
     }
 
+    public boolean isStateValid() {
+        return isStateValid;
+    }
+
     /** Allows states above the maximum message size, because all members can now read them. */
     public void allowAnySize() {
         isOfAnySize = true;
@@ -136,7 +140,7 @@ public final class Snapshotter {
     /** Sets whether the node is at its memory limit. The log is on the heap too, so snapshots are then taken sooner. */
     public void setHeapFull(boolean isFull) {
         isHeapFull = isFull;
-        if (isFull && !applied.isBroken()) {
+        if (isFull) {
             applied(0);
         }
     }

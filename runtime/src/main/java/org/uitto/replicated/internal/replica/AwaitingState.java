@@ -1,0 +1,181 @@
+package org.uitto.replicated.internal.replica;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.role.internal.StateMachineNotification.Committed;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
+import org.uitto.role.internal.StateMachineNotification.StateReplaced;
+import org.uitto.role.internal.StateMachineNotification.TransferAbandoned;
+import org.uitto.role.internal.StateMachineNotification.TransferBegun;
+
+/**
+ * The phase of a replica whose group inherits its initial state, until it has that state or a snapshot. If neither arrives,
+ * it fetches a snapshot from a peer; see {@code docs/internals/mechanisms/splitting.md}. A replica that has started
+ * {@linkplain ReplicaSetup#isStateless without its state} stays in this phase.
+ */
+final class AwaitingState<Command, Event, State> extends Replica<Command, Event, State> {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+
+    /** The checks of a member that pass before it acts, because the state usually comes from its own node. */
+    private static final int PASSIVE_CHECKS = 1;
+
+    /** The commits, and the notices of the current leadership, in their original order. */
+    private final List<StateMachineNotification> deferred = new ArrayList<>();
+
+    private boolean isCheckDue;
+    private int checkCount;
+
+    AwaitingState(ReplicaContext<Command, Event, State> replica) {
+        super(replica);
+    }
+
+    static <Command, Event, State> AwaitingState<Command, Event, State> inheriting(
+            ReplicaContext<Command, Event, State> replica, CompletionStage<?> snapshot) {
+        ActorRef<ReplicaInput> self = replica.actor.getSelf();
+        snapshot.thenAccept(state -> self.tell(new ReplicaInput.StateInherited(state)));
+        scheduleCheck(replica.actor);
+        return new AwaitingState<>(replica);
+    }
+
+    static void scheduleCheck(ActorContext<ReplicaInput> actor) {
+        actor.scheduleOnce(CHECK_INTERVAL, actor.getSelf(), new ReplicaInput.CheckInheritedState());
+    }
+
+    @Override
+    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
+        return cases.onMessage(ReplicaInput.StateInherited.class, inherited -> wantsState(), this::onInherited)
+                .onMessage(ReplicaInput.CheckInheritedState.class, check -> wantsState(), handling(check -> onCheck()));
+    }
+
+    private boolean wantsState() {
+        return !replica.setup.isStateless().getAsBoolean();
+    }
+
+    @Override
+    boolean servesReads() {
+        return false;
+    }
+
+    private Behavior<ReplicaInput> onInherited(ReplicaInput.StateInherited inherited) {
+        replica.applied.inherit(inherited.state());
+        return follow(deferred);
+    }
+
+    /** The snapshot covers the deferred commits. */
+    @Override
+    public Behavior<ReplicaInput> onSnapshotRestored(SnapshotRestored restored) {
+        return follow(List.of(restored));
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onStateReplaced(StateReplaced replaced) {
+        return follow(
+                replaced.following().isEmpty()
+                        ? List.of(replaced.restored())
+                        : List.of(replaced.restored(), new Committed(replaced.following())));
+    }
+
+    /** Leaves this phase, and passes {@code notices} to the next ones. */
+    private Behavior<ReplicaInput> follow(List<StateMachineNotification> notices) {
+        if (!wantsState()) {
+            return this;
+        }
+        replica.exchange.cancel();
+        Behavior<ReplicaInput> next = new Following<>(replica);
+        for (StateMachineNotification notice : notices) {
+            next = next instanceof Replica<?, ?, ?> phase ? phase.onNotice(notice) : next;
+        }
+        return next;
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onCommitted(Committed committed) {
+        if (wantsState()) {
+            deferred.add(committed);
+        }
+        return this;
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onLeadershipGained(LeadershipGained gained) {
+        deferred.add(gained);
+        replica.leader.onLeaderChanged(gained.term(), Optional.empty());
+        return this;
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onTransferBegun(TransferBegun begun) {
+        deferred.add(begun);
+        return super.onTransferBegun(begun);
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onTransferAbandoned(TransferAbandoned abandoned) {
+        deferred.add(abandoned);
+        return super.onTransferAbandoned(abandoned);
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onLeaderChanged(LeaderChanged changed) {
+        deferred.removeIf(earlier -> !(earlier instanceof Committed));
+        return super.onLeaderChanged(changed);
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onParticipationEnded(ParticipationEnded ended) {
+        return halt(false);
+    }
+
+    private void onCheck() {
+        scheduleCheck(getContext());
+        if (!deferred.isEmpty() && ++checkCount > PASSIVE_CHECKS) {
+            isCheckDue = true;
+            replica.requestRaftStatus();
+        }
+    }
+
+    @Override
+    void onRaftStatus(GroupStatus status) {
+        if (isCheckDue) {
+            isCheckDue = false;
+            turnToNextPeer(status);
+        }
+        super.onRaftStatus(status);
+    }
+
+    /** Asks a peer for a snapshot. A leader also hands over, but must ask too: perhaps only a learner has the state. */
+    private void turnToNextPeer(GroupStatus status) {
+        Set<NodeId> known = new TreeSet<>(status.configuration().peersOf(replica.setup.self()));
+        // The configuration of a learner that acknowledges nothing can be outdated.
+        status.leader().filter(leader -> !leader.equals(replica.setup.self())).ifPresent(known::add);
+        List<NodeId> peers = List.copyOf(known);
+        List<NodeId> voters =
+                peers.stream().filter(status.configuration()::isVoter).toList();
+        if (status.role() == GroupStatus.Role.LEADER && !voters.isEmpty()) {
+            replica.raft.tell(new RaftInput.TransferLeadership(Optional.of(voters.get(checkCount % voters.size()))));
+        }
+        if (!peers.isEmpty()) {
+            replica.setup
+                    .contactOf()
+                    .apply(peers.get(checkCount % peers.size()))
+                    .ifPresent(contact -> replica.exchange.request(contact, 1));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package org.uitto.replicated.internal.replica;
+
+import java.util.Optional;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.uitto.log.EntryBatch;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RetryOutdatedTransfer;
+import org.uitto.replicated.internal.session.SpeculativeState;
+import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+
+/** The phase of a replica that has a state, and handles no commands. It ends when the node is elected. */
+final class Following<Command, Event, State> extends Applying<Command, Event, State> {
+    Following(ReplicaContext<Command, Event, State> replica) {
+        super(replica);
+    }
+
+    @Override
+    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
+        return super.ownCases(cases).onMessage(RetryOutdatedTransfer.class, handling(this::onRetryOutdatedTransfer));
+    }
+
+    /** Only the recovered log shows whether the replica is stateless. That is before the first notice. */
+    @Override
+    Behavior<ReplicaInput> onNotice(StateMachineNotification notice) {
+        return notice.accept(replica.setup.isStateless().getAsBoolean() ? new AwaitingState<>(replica) : this);
+    }
+
+    @Override
+    boolean servesReads() {
+        return replica.isReadable();
+    }
+
+    @Override
+    void apply(EntryBatch batch) throws CodecException {
+        replica.applied.apply(batch, null);
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onLeadershipGained(LeadershipGained gained) {
+        SpeculativeState<State> speculative;
+        try {
+            speculative = replica.applied.speculate(gained.uncommitted());
+        } catch (Throwable e) {
+            return fail("The entries " + gained.uncommitted(), "applied", e);
+        }
+        if (replica.applied.skipped().isBehind()) {
+            // Proxies are not notified of this leader, because its replies would be wrong.
+            replica.leader.onLeaderChanged(gained.term(), Optional.empty());
+            replica.outdatedLeader.onLeading(gained.term());
+            return this;
+        }
+        return Leading.enter(replica, gained, speculative);
+    }
+
+    private void onRetryOutdatedTransfer(RetryOutdatedTransfer reminder) {
+        if (reminder.term() == replica.leader.term() && replica.leader.node().isEmpty()) {
+            replica.outdatedLeader.onLeading(replica.leader.term());
+        }
+    }
+}

@@ -1,0 +1,328 @@
+package org.uitto.replicated.internal.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
+import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.TimerFired;
+import org.uitto.replicated.internal.session.LeaderSession;
+import org.uitto.replicated.internal.session.SpeculativeState;
+import org.uitto.replicated.internal.state.LeaderTermState;
+import org.uitto.replicated.internal.state.LeaderTermState.LeadershipSetup;
+import org.uitto.replicated.internal.tracing.CommandTracing;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.role.internal.RaftInput.ConfirmReads;
+import org.uitto.role.internal.RaftInput.Propose;
+import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
+import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification.PeerStarted;
+import org.uitto.role.internal.StateMachineNotification.ReadsReady;
+import org.uitto.role.internal.StateMachineNotification.TransferAbandoned;
+import org.uitto.role.internal.StateMachineNotification.TransferBegun;
+
+/**
+ * The phase of a replica that handles commands and timers, for one term. It passes them to its {@link LeaderTermState}, or
+ * holds them while they cannot be handled yet.
+ */
+final class Leading<Command, Event, State> extends Applying<Command, Event, State> {
+    private final long term;
+    private final LeaderTermState<Command, Event, State> leadership;
+    private final CommandBatchHandler<Command, Event, State> batches;
+    private final ClockCorrection<Command, State> clockCorrection;
+    private final List<CommandBatch> held = new ArrayList<>();
+    private boolean isTransferring;
+
+    /** Whether Raft waits for the notice that the transfer may proceed. */
+    private boolean holdsTransfer;
+
+    private Leading(ReplicaContext<Command, Event, State> replica, long term, SpeculativeState<State> speculative) {
+        super(replica);
+        this.term = term;
+        LeadershipSetup parts = new LeadershipSetup(
+                replica.codec,
+                replica.setup.settings(),
+                replica.applied.sessions(),
+                replica.applied::index,
+                replica.replies,
+                replica.setup.clock(),
+                replica.actor,
+                replica.limits,
+                replica.memory,
+                replica.repair::dispute,
+                () -> replica.setup.version().isAtLeast(ProtocolVersion.FOURTH));
+        this.leadership = new LeaderTermState<>(term, speculative, replica.machine, parts);
+        this.batches = new CommandBatchHandler<>(
+                replica.codec,
+                replica.setup.consistencyCheck().group(),
+                replica.setup.self(),
+                CommandTracing.of(replica.actor.getSystem()));
+        this.clockCorrection = new ClockCorrection<>(replica, leadership);
+    }
+
+    /** @param speculative the result of the uncommitted entries */
+    static <Command, Event, State> Leading<Command, Event, State> enter(
+            ReplicaContext<Command, Event, State> replica,
+            LeadershipGained gained,
+            SpeculativeState<State> speculative) {
+        long term = gained.term();
+        replica.lineage.giveToBehavior(speculative.lineage());
+        Leading<Command, Event, State> leading = new Leading<>(replica, term, speculative);
+        replica.leader.onLeaderChanged(term, Optional.of(replica.setup.self()));
+        replica.updateLineage();
+        replica.signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
+        replica.comparison.leadershipGained(term);
+        replica.repair.onLeadershipChanged(true);
+        replica.completeTransfers(TransferOutcome.Result.ABANDONED); // This node was re-elected.
+        return leading;
+    }
+
+    /** Fails what waits for this leadership, and returns the next phase. */
+    private Following<Command, Event, State> stepDown() {
+        leadership.abandon();
+        replica.replies.send();
+        leadership.confirmations().leaseReads().forEach(replica.reads::refuse);
+        replica.leader.onLeaderChanged(term, Optional.empty());
+        held.forEach(replica.leader::refuse);
+        replica.updateLineage();
+        replica.signals.leadershipLost(term);
+        replica.comparison.leadershipLost();
+        replica.repair.onLeadershipChanged(false);
+        return new Following<>(replica);
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onLeaderChanged(LeaderChanged changed) {
+        return stepDown().onLeaderChanged(changed);
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onLeadershipGained(LeadershipGained gained) {
+        return stepDown().onLeadershipGained(gained);
+    }
+
+    @Override
+    Replica<Command, Event, State> halt(boolean isStateIntact) {
+        return stepDown().halt(isStateIntact);
+    }
+
+    @Override
+    Behavior<ReplicaInput> stop() {
+        return stepDown().stop();
+    }
+
+    @Override
+    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
+        return super.ownCases(cases.onMessage(CommandBatch.class, handling(this::onCommands)))
+                .onMessage(GetReadIndex.class, handling(this::onReadIndexRequest))
+                .onMessage(OpenSession.class, request -> !isTransferring, handling(this::onOpenSession))
+                .onMessage(ReplicaInput.Acknowledgement.class, this::onAcknowledgement)
+                .onMessage(ReplicaInput.Flushed.class, flushed -> {
+                    leadership.deliveries().onFlushed(flushed);
+                    return runReadyEffects();
+                })
+                .onMessage(ReplicaInput.CheckDeliveries.class, check -> {
+                    leadership.deliveries().onCheck(check);
+                    return runReadyEffects();
+                })
+                .onMessage(ReplicaInput.FreeIdleSessions.class, handling(leadership::freeIdleSessions))
+                .onMessage(TimerFired.class, handling(this::onTimerFired))
+                .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(tick -> {
+                    clockCorrection.step(holdsTimers());
+                    flush();
+                }));
+    }
+
+    /** Returns whether commands must wait: for a transfer, for the entries of earlier leaders, or for a verdict on the state. */
+    private boolean holdsCommands() {
+        return isTransferring || replica.signals.awaitsInheritedEntries() || replica.repair.holdsRequests();
+    }
+
+    /** Unlike a command, a timer is not rejected during a dispute. */
+    private boolean holdsTimers() {
+        return holdsCommands() || replica.repair.dispute().isPresent();
+    }
+
+    private void onCommands(CommandBatch batch) {
+        if (batch.header().term() != term) {
+            replica.leader.refuse(batch);
+        } else if (holdsCommands()) {
+            held.add(batch);
+        } else {
+            handleReady(leadership.admit(batch));
+        }
+    }
+
+    private void resumeCommands() {
+        if (!held.isEmpty() && !holdsCommands()) {
+            List<CommandBatch> waited = List.copyOf(held);
+            held.clear();
+            waited.forEach(this::onCommands);
+        }
+    }
+
+    /** Handles the commands that have waited for this acknowledgement. If they cannot be handled now, the proxy retries them. */
+    private Behavior<ReplicaInput> onAcknowledgement(ReplicaInput.Acknowledgement acknowledgement) {
+        LeaderSession session = leadership.acknowledge(acknowledgement);
+        if (!holdsCommands()) {
+            handleReady(session);
+        }
+        return runReadyEffects();
+    }
+
+    private void handleReady(@Nullable LeaderSession session) {
+        if (session != null) {
+            batches.handleReady(leadership, session);
+            flush();
+            session.requestAcknowledgement(replica.replies);
+        }
+    }
+
+    private void onOpenSession(OpenSession request) {
+        leadership.openSession(request.proxy());
+        flush();
+    }
+
+    private void onTimerFired(TimerFired timer) {
+        if (holdsTimers() || leadership.isFull()) {
+            replica.timers.postpone(timer.key());
+            return;
+        }
+        clockCorrection.check();
+        replica.timers
+                .fire(timer.key(), leadership.speculativeState())
+                .ifPresent(command -> leadership.handleInternal(
+                        command, getContext().getSystem().ignoreRef()));
+        flush();
+    }
+
+    /** Sends Raft the proposals and the confirmation that the handled commands need, and the proxies their results. */
+    private void flush() {
+        leadership.takeProposals().ifPresent(payloads -> replica.raft.tell(new Propose(term, payloads)));
+        leadership.confirmations().takeRequest().ifPresent(ticket -> replica.raft.tell(new ConfirmReads(term, ticket)));
+        replica.replies.send();
+    }
+
+    @Override
+    void apply(EntryBatch batch) throws CodecException {
+        replica.applied.apply(batch, leadership);
+    }
+
+    @Override
+    Behavior<ReplicaInput> afterCommit() {
+        clockCorrection.check();
+        return runReadyEffects();
+    }
+
+    private Behavior<ReplicaInput> runReadyEffects() {
+        leadership.runReadyEffects();
+        releaseTransfer();
+        if (leadership.stopRequested()) {
+            getContext()
+                    .getLog()
+                    .warn(
+                            "Node {} stops its replica of {}, as requested by an effect with stop() or thenStop(). The group has one node fewer"
+                                    + " until Raft.start restarts the replica.",
+                            replica.setup.self(),
+                            replica.setup.consistencyCheck().group().value());
+            replica.onSelfStop.run();
+            return stop();
+        }
+        resumeCommands();
+        return this;
+    }
+
+    @Override
+    boolean servesReads() {
+        return true;
+    }
+
+    @Override
+    void onReads(ReadBatch batch) {
+        if (batch.minIndex() == ReadBatch.BY_LEASE) {
+            replica.raft.tell(new ConfirmReads(term, leadership.confirmations().awaitLease(batch), true));
+        } else {
+            super.onReads(batch);
+        }
+    }
+
+    private void onReadIndexRequest(GetReadIndex request) {
+        leadership.confirmations().awaitQuorum(request);
+        flush();
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onReadsReady(ReadsReady ready) {
+        long index = replica.applied.index();
+        for (long ticket : ready.tickets()) {
+            leadership
+                    .confirmations()
+                    .onConfirmed(
+                            ticket,
+                            batch -> super.onReads(batch.withMinIndex(index)),
+                            request ->
+                                    replica.replies.tell(request.proxy(), new ReadIndexReply(request.ticket(), index)));
+        }
+        return runReadyEffects();
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onTransferBegun(TransferBegun begun) {
+        isTransferring = true;
+        holdsTransfer = true;
+        releaseTransfer();
+        return this;
+    }
+
+    /** Lets a transfer proceed once the side effects have run, because the next leader does not run them. */
+    private void releaseTransfer() {
+        if (holdsTransfer && !leadership.hasPendingSideEffects()) {
+            holdsTransfer = false;
+            replica.raft.tell(new RaftInput.ProposalsHeld(term));
+        }
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onTransferAbandoned(TransferAbandoned abandoned) {
+        isTransferring = false;
+        holdsTransfer = false;
+        resumeCommands();
+        return super.onTransferAbandoned(abandoned);
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onPeerStarted(PeerStarted started) {
+        replica.comparison.peerStarted();
+        return this;
+    }
+
+    @Override
+    void onComparison(Comparison message) {
+        super.onComparison(message);
+        resumeCommands();
+    }
+
+    @Override
+    void onRaftStatus(GroupStatus status) {
+        replica.comparison
+                .onStatus(status)
+                .filter(entry -> !isTransferring)
+                .ifPresent(entry -> replica.raft.tell(new Propose(term, entry)));
+        resumeCommands();
+        resumeReads();
+        super.onRaftStatus(status);
+    }
+}

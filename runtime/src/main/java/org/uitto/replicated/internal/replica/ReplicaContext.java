@@ -1,0 +1,179 @@
+package org.uitto.replicated.internal.replica;
+
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.Omission;
+import org.uitto.log.Lineage;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
+import org.uitto.replicated.internal.divergence.SnapshotExchange;
+import org.uitto.replicated.internal.divergence.StateComparison;
+import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.memory.GroupMemoryLimit;
+import org.uitto.replicated.internal.protocol.OverloadCounters;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
+import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaft;
+import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaftStatus;
+import org.uitto.replicated.internal.session.ReplyBatcher;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
+import org.uitto.replicated.internal.state.Snapshotter;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.internal.PeerTransport;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.role.internal.RaftInput.GetStatus;
+import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.tls.internal.operator.OperatorAccess;
+
+/** The components that all phases of one {@link Replica} share. */
+final class ReplicaContext<Command, Event, State> {
+    final ReplicaSetup setup;
+    final ActorContext<ReplicaInput> actor;
+    final TimerScheduler<ReplicaInput> scheduler;
+    final Runnable onSelfStop;
+    final GroupMemoryLimit memory;
+    final StateMachine<Command, Event, State> machine;
+    final ValueCodec codec;
+    final CommittedState<Event, State> applied;
+    final RunningTimers<Command, State> timers;
+    final SignalDispatcher<State> signals;
+    final EventAndReplySizeLimits limits;
+    final ReplyBatcher replies;
+    final ActorRef<RaftInput> raft;
+    final KnownLeader leader;
+    final LogLineageTracker lineage;
+    final EventEndpoint events;
+    final Snapshotter snapshots;
+    final SnapshotExchange exchange;
+    final AdminRequestHandler requests;
+    final OldVersionLeaderStepDown outdatedLeader;
+    final StateRepair repair;
+    final StateComparison comparison;
+    final WaitingReads<Command, Event, State> reads;
+    final StatusReporter<Event, State> statuses;
+    private final ActorRef<GroupStatus> raftStatus;
+
+    ReplicaContext(
+            ActorContext<ReplicaInput> actor,
+            TimerScheduler<ReplicaInput> scheduler,
+            ReplicaSetup setup,
+            StateMachineDefinition<Command, Event, State> definition,
+            Runnable onSelfStop) {
+        this.setup = setup;
+        this.actor = actor;
+        this.scheduler = scheduler;
+        this.onSelfStop = onSelfStop;
+        ActorSystem<?> system = actor.getSystem();
+        NodeId self = setup.self();
+        ConsistencyCheckSetup peers = setup.consistencyCheck();
+
+        this.memory = new GroupMemoryLimit(self, actor, scheduler, this::leaderContact, peers.network());
+        this.machine = definition.create(new StateMachineContext(
+                system, setup.clock(), setup.version()::get, memory::isReached, this::isStateTrusted, null));
+        this.codec = new ValueCodec(system);
+        this.applied = new CommittedState<>(machine, codec, this::logOmission);
+        applied.checkRoomWith(memory::requireRoom);
+        this.timers = new RunningTimers<>(machine.lifecycle()::timers, scheduler, setup.clock(), actor.getLog());
+        this.signals = new SignalDispatcher<>(machine.lifecycle(), timers, applied, actor.getLog());
+        this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
+
+        ActorRef<StateMachineNotification> notices =
+                actor.messageAdapter(StateMachineNotification.class, FromRaft::new);
+        this.raftStatus = actor.messageAdapter(GroupStatus.class, FromRaftStatus::new);
+        this.raft = actor.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
+        actor.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
+
+        this.events = new EventEndpoint(actor, raft, applied, setup.retention(), setup.clock(), lineage);
+        this.snapshots = new Snapshotter(
+                self, setup.settings(), applied, actor, events::whenRetained, raft::tell, setup.clock());
+        this.exchange = new SnapshotExchange(self, peers, snapshots, system.ignoreRef(), raft::tell);
+        this.repair = new StateRepair(self, peers, snapshots, exchange, actor, raft::tell);
+        this.comparison = new StateComparison(self, peers, this::requestRaftStatus, repair, applied, actor);
+        this.outdatedLeader = new OldVersionLeaderStepDown(self, applied, raft, actor);
+        this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, OperatorAccess.get(system));
+        this.statuses = new StatusReporter<>(
+                actor, this::requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory);
+
+        Runnable overloaded = OverloadCounters.of(actor, peers.group().value());
+        this.limits = new EventAndReplySizeLimits(setup.settings(), LargeMessages.get(system));
+        this.replies = new ReplyBatcher(
+                setup.settings().maxReplyBytes(),
+                results -> new CommandResults(results, applied.index()),
+                overloaded,
+                limits);
+        this.leader = new KnownLeader(setup, replies, limits);
+        this.reads = new WaitingReads<>(
+                applied, machine::handle, codec, setup.settings(), limits, setup.clock(), overloaded, repair::dispute);
+        ActorRef<ReplicaInput> replica = actor.getSelf();
+        setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));
+        memory.start();
+    }
+
+    /** Requests Raft's status, which arrives at {@link Replica#onRaftStatus}. */
+    void requestRaftStatus() {
+        raft.tell(new GetStatus(raftStatus));
+    }
+
+    /** Returns whether the committed state may serve reads on a node that is not the leader. */
+    boolean isReadable() {
+        return !setup.isNonMember().getAsBoolean()
+                && !repair.redirectsReads(leader.other().isPresent())
+                && !applied.skipped().isBehind();
+    }
+
+    /** Called after entries were applied or the leader has changed. */
+    void updateLineage() {
+        lineage.update(leader.term(), leader.node().isPresent());
+        leader.updateLineage(lineage.confirmed());
+    }
+
+    void completeTransfers(TransferOutcome.Result result) {
+        requests.onTransferEnded(new TransferOutcome(result, leader.node()));
+    }
+
+    private boolean isStateTrusted() {
+        return applied.skipped().isEmpty() && repair.error().isEmpty();
+    }
+
+    /** Returns the address of the leader, if this node is a member and follows one. */
+    private Optional<String> leaderContact() {
+        return setup.isNonMember().getAsBoolean()
+                ? Optional.empty()
+                : leader.other().flatMap(setup.contactOf());
+    }
+
+    private void passLineageToBehavior(Lineage latest) {
+        try {
+            machine.lifecycle().onLineage(latest);
+        } catch (Throwable e) {
+            actor.getLog().error("The onLineage method of the behavior failed", ApplicationExceptionPolicy.contain(e));
+        }
+    }
+
+    /** Logs data that this node's classes cannot represent, once for each omission. */
+    private void logOmission(Omission omission) {
+        actor.getLog()
+                .warn(
+                        "Node {} skips {}, which a newer version of the application has written{}. The log keeps the data, and this node"
+                                + " recovers it once it runs that version. Update it.",
+                        setup.self(),
+                        omission.text(),
+                        applied.skipped()
+                                .upToDateNode()
+                                .map(node -> " on node " + node)
+                                .orElse(""));
+    }
+}

@@ -414,6 +414,18 @@ class ReplicaTest {
     }
 
     @Test
+    void aHaltedReplicaDoesNotLeadAfterAnElectionThatWasInFlight() throws Exception {
+        harness.lead(1);
+        harness.committed(harness.entryOf(2, "unspeakable"));
+        harness.raft.expectMessageClass(StateMachineFailed.class, TIMEOUT);
+
+        harness.notices.tell(new LeadershipGained(1, List.of()));
+        harness.sendLocal(harness.say("one"));
+
+        assertEquals(Failure.NOT_LEADER, failureOf(harness.results().get(0)));
+    }
+
+    @Test
     void aHaltedReplicaFailsPendingCommands() {
         harness.lead(1);
         harness.sendLocal(harness.say("one"));

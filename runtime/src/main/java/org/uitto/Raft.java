@@ -10,29 +10,23 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.access.Connections;
-import org.uitto.access.InboundConnections;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.hosting.ActorSystemEnvironment;
 import org.uitto.internal.hosting.BackupClusterClient;
-import org.uitto.internal.hosting.CriticalActorWatcher;
 import org.uitto.internal.hosting.LocalReplicaRunner;
+import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.hosting.Proxies;
-import org.uitto.internal.settings.PekkoVersionCheck;
-import org.uitto.internal.settings.StartupCheck;
-import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReadToken;
@@ -42,9 +36,8 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetToken;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
+import org.uitto.replicated.internal.proxy.ShutdownDrain;
 import org.uitto.tls.Certificates;
-import org.uitto.tls.internal.operator.OperatorAccess;
-import org.uitto.tls.internal.operator.OperatorGateway;
 
 /**
  * The entry point to replicated actors, as an extension of the actor system. Thread-safe.
@@ -57,38 +50,34 @@ public final class Raft implements Extension {
     private static final Id ID = new Id();
 
     private final ActorSystem<?> system;
-    private final UittoSettings settings;
-    private final CriticalActorWatcher criticalActors;
+    private final NodeEnvironment environment;
     private final Proxies proxies;
     private final LocalReplicaRunner hosting;
     private final Operations operations;
 
-    private Raft(ActorSystem<?> system) {
-        this.system = system;
-        PekkoVersionCheck.run(system);
-        this.settings = UittoSettings.of(system);
-        StartupCheck.run(system, settings);
-        InboundConnections.of(Adapter.toClassic(system));
-        this.criticalActors = new CriticalActorWatcher(system, settings.node().isPresent());
-        criticalActors.add(LargeMessages.get(system).hub());
-        if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {
-            criticalActors.add(system.systemActorOf(
-                    OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
-        }
-        AdminClient adminClient = new AdminClient(system, settings);
+    /** Assembles a node or client in {@code environment}. Not for users, who call {@link #get}. */
+    @InternalApi
+    public Raft(NodeEnvironment environment) {
+        this.environment = environment;
+        this.system = environment.system();
+        AdminClient adminClient = new AdminClient(system, environment.settings(), environment.remoting());
         ProtocolEventPublisher tap =
                 new ProtocolEventPublisher(changed -> system.eventStream().tell(new EventStream.Publish<>(changed)));
-        this.proxies = new Proxies(system, settings, criticalActors, adminClient);
-        this.hosting = new LocalReplicaRunner(system, settings, adminClient, criticalActors, proxies::contactsOf, tap);
+        this.proxies = new Proxies(environment, adminClient);
+        this.hosting = new LocalReplicaRunner(environment, adminClient, proxies::contactsOf, tap);
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
         this.operations = new Operations(
                 system,
-                settings,
+                environment.settings(),
                 hosting,
                 tap,
                 adminClient,
                 new LeaderSearch(adminClient, proxies::contactsOf),
-                new BackupClusterClient(system, settings, hosting, adminClient, proxies::contactsOf));
+                new BackupClusterClient(environment, hosting, adminClient, proxies::contactsOf));
+    }
+
+    private void addShutdownTasks() {
+        ShutdownDrain.get(system).register(proxies.all());
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -107,7 +96,7 @@ public final class Raft implements Extension {
 
     /** Returns this node's id; empty on a system that hosts no replica. */
     public Optional<NodeId> node() {
-        return settings.node();
+        return environment.settings().node();
     }
 
     /**
@@ -188,7 +177,13 @@ public final class Raft implements Extension {
      * can be restarted. A system that hosts no replica only logs the error.
      */
     public void dependOn(ActorRef<?> actor) {
-        criticalActors.add(actor);
+        environment.watcher().add(actor);
+    }
+
+    /** Returns the environment of this node or client. Not for users. */
+    @InternalApi
+    public NodeEnvironment environment() {
+        return environment;
     }
 
     Proxies proxies() {
@@ -360,7 +355,9 @@ public final class Raft implements Extension {
     private static final class Id extends ExtensionId<Raft> {
         @Override
         public Raft createExtension(ActorSystem<?> system) {
-            return InvalidSettings.rethrowing(() -> new Raft(system));
+            Raft raft = InvalidSettings.rethrowing(() -> new Raft(new ActorSystemEnvironment(system)));
+            raft.addShutdownTasks();
+            return raft;
         }
     }
 }

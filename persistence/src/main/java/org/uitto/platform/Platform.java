@@ -19,6 +19,11 @@ public interface Platform {
         return system.classicSystem().scheduler() instanceof Platform simulated ? simulated : JvmPlatform.INSTANCE;
     }
 
+    /** Returns the platform of every actor system that is not simulated. */
+    static Platform jvm() {
+        return JvmPlatform.INSTANCE;
+    }
+
     /** Returns 64 random bits that are suitable for an identity. */
     long randomLong();
 

@@ -3,7 +3,6 @@ package org.uitto.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,22 +15,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import org.uitto.backup.BackupSummary.Contents;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
+import org.uitto.platform.Platform;
 
 /** Writes one backup to a file, one group at a time. Blocks its thread. */
 final class BackupJob {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final BackupCluster backupCluster;
+    private final Platform platform;
     private final Backups.Wanted request;
     private final Set<String> fullInstead = new LinkedHashSet<>();
     private final Map<String, String> failed = new TreeMap<>();
     private final Set<String> unresponsive = new TreeSet<>();
 
-    BackupJob(BackupCluster backupCluster, Backups.Wanted request) {
+    BackupJob(Platform platform, BackupCluster backupCluster, Backups.Wanted request) {
+        this.platform = platform;
         this.backupCluster = backupCluster;
         this.request = request;
     }
@@ -44,9 +45,9 @@ final class BackupJob {
                 ? Optional.of(earlier(request.since().get(), clusterName))
                 : Optional.empty();
         BackupLabel label = new BackupLabel(
-                new SecureRandom().nextLong() | 1, // Never 0.
+                platform.randomLong() | 1, // Never 0.
                 clusterName,
-                Instant.now(),
+                Instant.ofEpochMilli(platform.currentTimeMillis()),
                 before.map(earlier -> new BackupLabel.Before(
                         earlier.summary().label().id(),
                         Objects.requireNonNull(request.since().get().getFileName())
@@ -71,7 +72,7 @@ final class BackupJob {
         Optional<UnusableBackupException> first = Optional.empty();
         for (GroupId group : groups) {
             try {
-                return new SnapshotAndLogCopier(backupCluster, group, request.timeout(), unresponsive)
+                return new SnapshotAndLogCopier(platform, backupCluster, group, request.timeout(), unresponsive)
                         .source(false)
                         .extent()
                         .cluster();
@@ -107,7 +108,7 @@ final class BackupJob {
             }
         }
         for (Map.Entry<String, List<GroupId>> type : byEntityType.entrySet()) {
-            failed.putAll(new EntityTypeCopier(type.getKey(), () -> backupCluster.layoutOf(type.getKey()))
+            failed.putAll(new EntityTypeCopier(platform, type.getKey(), () -> backupCluster.layoutOf(type.getKey()))
                     .copy(
                             writer,
                             type.getValue(),
@@ -166,13 +167,13 @@ final class BackupJob {
 
     /** Retries until some node reports a group, or until the command timeout has passed. */
     private Backups.Discovery found() {
-        long startNanos = System.nanoTime();
-        Backups.Discovery found = Backups.discover(backupCluster, request.timeout());
+        long startNanos = platform.nanoTime();
+        Backups.Discovery found = Backups.discover(platform, backupCluster, request.timeout());
         while (found.groups().isEmpty()
-                && System.nanoTime() - startNanos
+                && platform.nanoTime() - startNanos
                         < backupCluster.discoveryTimeout().toNanos()) {
-            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-            found = Backups.discover(backupCluster, request.timeout());
+            platform.sleep(RETRY_INTERVAL);
+            found = Backups.discover(platform, backupCluster, request.timeout());
         }
         return found;
     }
@@ -181,7 +182,8 @@ final class BackupJob {
             throws IOException {
         Optional<BackupSummary.Ending> earlier = before.flatMap(contents -> contents.endingOf(group));
         BackupWriter.Mark begin = writer.mark();
-        SnapshotAndLogCopier copy = new SnapshotAndLogCopier(backupCluster, group, request.timeout(), unresponsive);
+        SnapshotAndLogCopier copy =
+                new SnapshotAndLogCopier(platform, backupCluster, group, request.timeout(), unresponsive);
         for (int attempt = 1; ; attempt++) {
             SnapshotAndLogCopier.Source source = copy.source(needsSnapshot);
             boolean isIncremental = earlier.isPresent()

@@ -20,16 +20,19 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
+import org.uitto.platform.Platform;
 
 /** Creates backups of a running cluster, from any actor system that can reach it. Thread-safe. */
 public final class Backups {
     private final BackupCluster cluster;
+    private final Platform platform;
     private final Executor executor;
 
     /** Internal API: use {@link org.uitto.Operations#backups()}. */
     @InternalApi
     public Backups(ActorSystem<?> system, BackupCluster cluster) {
         this.cluster = cluster;
+        this.platform = Platform.of(system);
         this.executor = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
@@ -61,7 +64,7 @@ public final class Backups {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return new BackupJob(cluster, wanted).run();
+                        return new BackupJob(platform, cluster, wanted).run();
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -80,7 +83,7 @@ public final class Backups {
     /**
      * Discovers all groups. Follows the member lists from node to node, because each group may have different members.
      */
-    static Discovery discover(BackupCluster cluster, Duration timeout) {
+    static Discovery discover(Platform platform, BackupCluster cluster, Duration timeout) {
         Discovery found = new Discovery(new TreeSet<>(), new TreeSet<>());
         Set<String> asked = new HashSet<>();
         Set<String> next = new TreeSet<>(cluster.contacts());
@@ -93,7 +96,7 @@ public final class Backups {
                             .toCompletableFuture()));
             asked.addAll(next);
             next.clear();
-            replies.forEach((contact, reply) -> reply.join()
+            replies.forEach((contact, reply) -> platform.join(reply)
                     .ifPresentOrElse(
                             groups -> groups.forEach((group, members) -> {
                                 found.groups().add(group);

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.uitto.backup.EntityLayoutReader.Layout;
 import org.uitto.log.GroupId;
+import org.uitto.platform.Platform;
 
 /**
  * Copies the groups of one entity type so that each slice is in exactly one of them. The groups are copied at different
@@ -36,9 +36,11 @@ final class EntityTypeCopier {
     }
 
     private final Supplier<CompletionStage<Layout>> layouts;
+    private final Platform platform;
     private final String type;
 
-    EntityTypeCopier(String type, Supplier<CompletionStage<Layout>> layouts) {
+    EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage<Layout>> layouts) {
+        this.platform = platform;
         this.layouts = layouts;
         this.type = type;
     }
@@ -100,14 +102,14 @@ final class EntityTypeCopier {
 
     /** Waits until every slice has an owner that is not about to change. */
     private Layout stableLayout() throws UnusableBackupException {
-        long startNanos = System.nanoTime();
+        long startNanos = platform.nanoTime();
         Layout layout = layout();
         while (layout.isChanging()) {
-            if (System.nanoTime() - startNanos > SPLIT_TIMEOUT.toNanos()) {
+            if (platform.nanoTime() - startNanos > SPLIT_TIMEOUT.toNanos()) {
                 throw new UnusableBackupException("A split of entity type " + type + " is still in phase "
                         + layout.phase() + " after " + SPLIT_TIMEOUT.toSeconds() + " s. See \"split " + type + "\".");
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            platform.sleep(POLL_INTERVAL);
             layout = layout();
         }
         return layout;
@@ -115,7 +117,7 @@ final class EntityTypeCopier {
 
     private Layout layout() throws UnusableBackupException {
         try {
-            return layouts.get().toCompletableFuture().join();
+            return platform.join(layouts.get());
         } catch (CompletionException e) {
             throw new UnusableBackupException(
                     "The first group of entity type " + type + " did not report which groups the type has: "

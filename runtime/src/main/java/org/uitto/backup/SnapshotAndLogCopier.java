@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,6 +27,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.SnapshotInfo;
+import org.uitto.platform.Platform;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**
@@ -58,6 +58,7 @@ final class SnapshotAndLogCopier {
     }
 
     private final BackupCluster cluster;
+    private final Platform platform;
     private final GroupId group;
     private final Duration timeout;
     private final Set<String> unresponsive;
@@ -74,7 +75,9 @@ final class SnapshotAndLogCopier {
      * @param unresponsive the addresses that recently did not reply; with many groups, waiting for them each time would
      *     take hours
      */
-    SnapshotAndLogCopier(BackupCluster cluster, GroupId group, Duration timeout, Set<String> unresponsive) {
+    SnapshotAndLogCopier(
+            Platform platform, BackupCluster cluster, GroupId group, Duration timeout, Set<String> unresponsive) {
+        this.platform = platform;
         this.unresponsive = Set.copyOf(unresponsive);
         this.cluster = cluster;
         this.group = group;
@@ -90,14 +93,14 @@ final class SnapshotAndLogCopier {
     Source source(boolean needsSnapshot) throws IOException {
         long committed;
         try {
-            committed = cluster.committedIndex(group).toCompletableFuture().join();
+            committed = platform.join(cluster.committedIndex(group));
         } catch (CompletionException e) {
             throw new UnusableBackupException(
                     "Group " + group + " has no leader, so its commit index is unknown: " + String.valueOf(e.getCause())
                             + ". If a majority of its nodes is lost, see \"recover\".",
                     e);
         }
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = platform.nanoTime() + timeout.toNanos();
         while (true) {
             List<Source> replies = replies();
             List<Source> current = BackupSourceSelector.among(group, replies);
@@ -112,7 +115,7 @@ final class SnapshotAndLogCopier {
                 return best.get();
             } else if (refusal.isPresent()) {
                 throw new UnusableBackupException(refusal.get() + ".");
-            } else if (System.nanoTime() > deadlineNanos) {
+            } else if (platform.nanoTime() > deadlineNanos) {
                 throw new UnusableBackupException(
                         replies.isEmpty()
                                 ? "No node of " + group + " at " + addresses()
@@ -121,7 +124,7 @@ final class SnapshotAndLogCopier {
                                         + "all committed entries up to index " + committed + ". See \"status " + group
                                         + "\".");
             }
-            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            platform.sleep(RETRY_INTERVAL);
         }
     }
 
@@ -153,15 +156,13 @@ final class SnapshotAndLogCopier {
                     })
                     .toCompletableFuture());
         }
-        return asked.stream().flatMap(reply -> reply.join().stream()).toList();
+        return asked.stream().flatMap(reply -> platform.join(reply).stream()).toList();
     }
 
     private <T> T request(Source source, Function<ActorRef<T>, KeeperMessage> message) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return cluster.<T>ask(source.contact(), message, timeout)
-                        .toCompletableFuture()
-                        .join();
+                return platform.join(cluster.<T>ask(source.contact(), message, timeout));
             } catch (CompletionException e) {
                 boolean isTimeout = e.getCause() instanceof TimeoutException;
                 if (isTimeout && attempt < MAX_REQUEST_ATTEMPTS) {
@@ -251,7 +252,7 @@ final class SnapshotAndLogCopier {
     }
 
     private boolean keepSnapshotAlive(Source source, SnapshotInfo snapshot) throws IOException {
-        long now = System.nanoTime();
+        long now = platform.nanoTime();
         if (snapshot.lengthBytes() == 0 || (lastKeepAliveNanos != 0 && now - lastKeepAliveNanos < KEEP_ALIVE_NANOS)) {
             return true;
         }
@@ -264,23 +265,23 @@ final class SnapshotAndLogCopier {
     }
 
     /** Pauses for as long as the last step took, to leave capacity for the cluster's clients. */
-    private static void throttle(long startNanos) {
-        LockSupport.parkNanos(Math.min(System.nanoTime() - startNanos, MAX_PAUSE_NANOS));
+    private void throttle(long startNanos) {
+        platform.sleep(Duration.ofNanos(Math.min(platform.nanoTime() - startNanos, MAX_PAUSE_NANOS)));
     }
 
     private boolean writeSnapshot(BackupWriter writer, Source source, SnapshotInfo snapshot) throws IOException {
         byte[] name = BackupLayout.ofSnapshot(snapshot);
         long offset = 0;
-        long throttleUntilNanos = System.nanoTime() + THROTTLE_DURATION_NANOS;
+        long throttleUntilNanos = platform.nanoTime() + THROTTLE_DURATION_NANOS;
         while (offset < snapshot.lengthBytes()) {
-            long startNanos = System.nanoTime();
+            long startNanos = platform.nanoTime();
             byte[] bytes = fetchChunk(source, name, offset).bytes();
             if (bytes.length == 0) {
                 return false;
             }
             writer.record(BackupFormat.CHUNK, bytes);
             offset += bytes.length;
-            if (System.nanoTime() - throttleUntilNanos < 0) {
+            if (platform.nanoTime() - throttleUntilNanos < 0) {
                 throttle(startNanos);
             }
         }

@@ -15,6 +15,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus;
@@ -79,7 +80,7 @@ public final class Balancing {
     }
 
     private BalancePlan computePlan(BalanceGoal goal, Set<NodeId> formerMembers, Duration timeout) {
-        ReplicaStatusCollector query = new ReplicaStatusCollector(access, goal, timeout);
+        ReplicaStatusCollector query = new ReplicaStatusCollector(Platform.of(system), access, goal, timeout);
         return new BalancePlanBuilder(goal, query.run(), query.unresponsiveGroups()).plan(formerMembers);
     }
 

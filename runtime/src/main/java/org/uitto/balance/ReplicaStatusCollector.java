@@ -12,13 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.balance.Balancing.Access;
 import org.uitto.balance.Balancing.Access.NodeAnswer;
 import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
+import org.uitto.platform.Platform;
 import org.uitto.role.GroupStatus;
 
 /**
@@ -29,11 +29,13 @@ final class ReplicaStatusCollector {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final Access access;
+    private final Platform platform;
     private final BalanceGoal goal;
     private final Duration timeout;
     private final Set<GroupId> unresponsiveGroups = new TreeSet<>();
 
-    ReplicaStatusCollector(Access access, BalanceGoal goal, Duration timeout) {
+    ReplicaStatusCollector(Platform platform, Access access, BalanceGoal goal, Duration timeout) {
+        this.platform = platform;
         this.access = access;
         this.goal = goal;
         this.timeout = timeout;
@@ -44,10 +46,10 @@ final class ReplicaStatusCollector {
      * groups.
      */
     SortedMap<String, List<GroupStatus>> run() {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = platform.nanoTime() + timeout.toNanos();
         SortedMap<String, List<GroupStatus>> replies = queryAll();
-        while (isStarting(replies) && System.nanoTime() - deadlineNanos < 0) {
-            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        while (isStarting(replies) && platform.nanoTime() - deadlineNanos < 0) {
+            platform.sleep(RETRY_INTERVAL);
             replies = queryAll();
         }
         return replies;
@@ -87,7 +89,7 @@ final class ReplicaStatusCollector {
                         .handle((node, failure) -> Optional.ofNullable(node))
                         .toCompletableFuture()));
         Map<String, List<GroupStatus>> replies = new LinkedHashMap<>();
-        requests.forEach((contact, request) -> request.join().ifPresent(node -> {
+        requests.forEach((contact, request) -> platform.join(request).ifPresent(node -> {
             replies.put(contact, node.replicas());
             unresponsiveGroups.addAll(node.silent());
         }));

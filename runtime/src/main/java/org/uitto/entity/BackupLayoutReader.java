@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.Raft;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.internal.routing.EntityNode;
@@ -25,8 +26,17 @@ public final class BackupLayoutReader implements EntityLayoutReader {
 
     @Override
     public CompletionStage<Layout> read(ActorSystem<?> system, String type) {
+        return read(new EntityNode(system), type);
+    }
+
+    /** Reads the layout through {@code raft}, which need not be the extension of its actor system. */
+    public static CompletionStage<Layout> read(Raft raft, String type) {
+        return read(new EntityNode(raft), type);
+    }
+
+    private static CompletionStage<Layout> read(EntityNode node, String type) {
         EntityTypeKey<?> key = new EntityTypeKey<>(type);
-        LayoutReader reader = new LayoutReader(new EntityNode(system), key);
+        LayoutReader reader = new LayoutReader(node, key);
         return reader.read(Consistency.linearizable(), false)
                 .thenApply(layout -> describe(key, layout))
                 .exceptionallyCompose(failure -> {

@@ -12,10 +12,9 @@ import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.uitto.Raft;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.Consistency;
@@ -34,14 +33,18 @@ public final class EntityErasure {
     private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(2);
 
     private final ActorSystem<?> system;
+    private final EntityNode node;
+    private final Function<EntityTypeKey<?>, EntityTypeRouter> routers;
 
-    private EntityErasure(ActorSystem<?> system) {
-        this.system = system;
+    EntityErasure(EntityNode node, Function<EntityTypeKey<?>, EntityTypeRouter> routers) {
+        this.system = node.system();
+        this.node = node;
+        this.routers = routers;
     }
 
     /** Returns the erasure API of {@code system}, which need not be a member. */
     public static EntityErasure of(ActorSystem<?> system) {
-        return new EntityErasure(system);
+        return new EntityErasure(new EntityNode(system), ClusterSharding.get(system)::groupsOf);
     }
 
     /**
@@ -58,8 +61,7 @@ public final class EntityErasure {
         return within(
                 timeout,
                 "erasing entity " + entityId,
-                ClusterSharding.get(system)
-                        .groupsOf(typeKey)
+                routers.apply(typeKey)
                         .ask(
                                 timeout,
                                 (layout, remaining) -> eraseInAll(
@@ -71,7 +73,7 @@ public final class EntityErasure {
      * {@link #merged} can detect an interrupted erasure.
      */
     private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Duration timeout) {
-        Deadline deadline = Deadline.in(timeout);
+        Deadline deadline = Deadline.in(system, timeout);
         int owner = groups.size() - 1;
         CompletionStage<Done> erased =
                 eraseIn(groups.get(owner), entityId, replyTo -> new EntityCommand.Erase<>(entityId, replyTo), timeout);
@@ -87,21 +89,16 @@ public final class EntityErasure {
     }
 
     private CompletionStage<Done> eraseIn(
-            String group, String entityId, Function<ActorRef<Boolean>, Object> command, Duration timeout) {
-        Raft raft = Raft.get(system);
-        CompletionStage<Boolean> accepted =
-                AskPattern.ask(raft.ref(Object.class, group), command::apply, timeout, system.scheduler());
-        return CompletionStageConverter.of(system, accepted).thenCompose(isAccepted -> {
+            String group, String entityId, Function<ActorRef<Boolean>, EntityCommand<?>> command, Duration timeout) {
+        return node.ask(group, command, timeout).thenCompose(isAccepted -> {
             if (!isAccepted) {
                 throw new IllegalStateException("Entity \"" + entityId + "\" was not erased, because group " + group
                         + " does not use protocol version 3 yet. Update all its nodes and run upgrade; see"
                         + " docs/operate/upgrade.md.");
             }
             // Waits until the local replica, from which this system's streams read, has applied the erasure.
-            return CompletionStageConverter.of(
-                            system,
-                            raft.<EntityCommand<?>, GroupLayout>read(
-                                    group, Consistency.linearizable(), SplitCommand.GetLayout::new, MEMBER_TIMEOUT))
+            return node.<GroupLayout>query(
+                            group, Consistency.linearizable(), SplitCommand.GetLayout::new, MEMBER_TIMEOUT)
                     .handle((layout, failure) -> Done.getInstance());
         });
     }
@@ -126,14 +123,12 @@ public final class EntityErasure {
             EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout) {
         Duration share = timeout.dividedBy(4);
         Duration perRound = share.compareTo(MEMBER_TIMEOUT) < 0 ? share : MEMBER_TIMEOUT;
-        Function<String, CompletableFuture<ErasureStatus>> ofGroup = group -> Raft.get(system)
-                .operations()
-                .erasureStatus(group, entityId, perRound)
-                .toCompletableFuture();
+        Function<String, CompletableFuture<ErasureStatus>> ofGroup = group ->
+                node.operations().erasureStatus(group, entityId, perRound).toCompletableFuture();
         return within(
                 timeout,
                 "querying the erasures of " + typeKey.name(),
-                EntitySplitting.of(system).confirmedLayout(typeKey, timeout).thenCompose(layout -> {
+                routers.apply(typeKey).confirm(timeout).thenCompose(layout -> {
                     List<String> groups = groupsIn(layout, typeKey, entityId);
                     List<CompletableFuture<ErasureStatus>> replies =
                             groups.stream().map(ofGroup).toList();
@@ -201,7 +196,7 @@ public final class EntityErasure {
                 Predicate<ErasureStatus> isFinal) {
             this.typeKey = typeKey;
             this.entityId = entityId;
-            this.deadline = Deadline.in(timeout);
+            this.deadline = Deadline.in(system, timeout);
             this.isFinal = isFinal;
         }
 

@@ -156,7 +156,7 @@ final class HostedEntityType<Command> {
                             entity.typeKey().name(),
                             formatCount(count),
                             formatCount(initialGroups),
-                            GroupCountStore.persistenceId(system, entity.typeKey()));
+                            GroupCountStore.persistenceId(key, node.name()));
         } else if (count > 0 && (initialGroups == 0 || next.isAfter(layout))) {
             if (initialGroups == 0 && count != configuredCount) {
                 logMismatch(count);
@@ -219,8 +219,7 @@ final class HostedEntityType<Command> {
         } else if (split.phase() == Split.Phase.CANCELLED) {
             return true; // Its name is never used again.
         }
-        boolean expectsHandover =
-                split.members().containsKey(system.settings().config().getString("uitto.node"));
+        boolean expectsHandover = split.members().containsKey(node.name());
         node.schedule(expectsHandover ? HANDOVER_DELAY : Duration.ZERO, () -> isInUse.complete(true));
         return true;
     }

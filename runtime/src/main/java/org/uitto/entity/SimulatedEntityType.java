@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.routing.EntityNode;
@@ -72,6 +73,17 @@ public final class SimulatedEntityType<Command> {
         this.router = new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey());
     }
 
+    /** Creates the client side of the type on the node {@code raft}. */
+    public SimulatedEntityType(Raft raft, Entity<Command, ?> entity) {
+        this.entity = entity;
+        this.router = new EntityTypeRouter(new EntityNode(raft), entity.typeKey());
+    }
+
+    /** Like {@link EntityErasure#of}, for this type only. */
+    public EntityErasure erasure() {
+        return new EntityErasure(router.node(), key -> router);
+    }
+
     /** Starts hosting the type, like {@link ClusterSharding#init}. */
     public void host() {
         new HostedEntityType<>(entity, router).start(true);
@@ -128,6 +140,11 @@ public final class SimulatedEntityType<Command> {
         NodeAdapter(ActorSystem<?> system, Node node) {
             super(system);
             this.node = node;
+        }
+
+        @Override
+        public String name() {
+            return node.name();
         }
 
         @Override

@@ -11,9 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.AppendEntries;
@@ -32,6 +30,8 @@ import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.node.NodeHub.Outgoing;
 import org.uitto.node.NodeHub.Quiesces;
 import org.uitto.node.NodeHub.Wakes;
+import org.uitto.node.internal.ArteryRemoting;
+import org.uitto.node.internal.Remoting;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
@@ -47,8 +47,7 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  */
 @InternalApi
 public final class ArteryTransport implements PeerTransport {
-    private final ActorSystem<?> system;
-    private final ActorRefResolver resolver;
+    private final Remoting remoting;
     private final Members members;
     private final GroupId group;
     private final GroupContacts contacts;
@@ -86,8 +85,19 @@ public final class ArteryTransport implements PeerTransport {
             GroupContacts contacts,
             ActorRef<NodeHub.Message> hub,
             Discovery discovery) {
-        this.system = system;
-        this.resolver = ActorRefResolver.get(system);
+        this(system, new ArteryRemoting(system), members, group, contacts, hub, discovery);
+    }
+
+    /** Creates a transport that reaches the peers through {@code remoting}. */
+    public ArteryTransport(
+            ActorSystem<?> system,
+            Remoting remoting,
+            Members members,
+            GroupId group,
+            GroupContacts contacts,
+            ActorRef<NodeHub.Message> hub,
+            Discovery discovery) {
+        this.remoting = remoting;
         this.members = members;
         this.group = group;
         this.contacts = contacts;
@@ -265,14 +275,14 @@ public final class ArteryTransport implements PeerTransport {
 
     /** Messages to a selection use Artery's ordinary channel, never the one for large messages. */
     private void sendToSelection(String pattern, Object message) {
-        Adapter.toClassic(system).actorSelection(pattern).tell(message, org.apache.pekko.actor.ActorRef.noSender());
+        remoting.select(pattern).tell(message, org.apache.pekko.actor.ActorRef.noSender());
     }
 
     private ActorRef<SnapshotTransfer> snapshotsAt(ReplicaAddress address) {
-        return resolver.resolveActorRef(members.snapshotsPath(group, address));
+        return remoting.resolve(members.snapshotsPath(group, address));
     }
 
     private ActorRef<RaftInput> peerAt(ReplicaAddress address) {
-        return peers.computeIfAbsent(address, added -> resolver.resolveActorRef(members.raftPath(group, added)));
+        return peers.computeIfAbsent(address, added -> remoting.resolve(members.raftPath(group, added)));
     }
 }

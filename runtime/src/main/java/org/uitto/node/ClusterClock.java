@@ -35,7 +35,8 @@ public final class ClusterClock implements Extension {
      */
     private volatile long[] peerOffsets = {};
 
-    ClusterClock(LongSupplier wallMillis, LongSupplier nanos) {
+    /** Creates a clock that knows no peers yet. */
+    public ClusterClock(LongSupplier wallMillis, LongSupplier nanos) {
         this.wallMillis = wallMillis;
         this.nanos = nanos;
     }

@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -27,6 +26,8 @@ import org.uitto.core.PeerMessage.HeartbeatReply;
 import org.uitto.core.Quiescent;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.node.internal.ArteryRemoting;
+import org.uitto.node.internal.Remoting;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.LeaderQuiescent;
 import org.uitto.role.internal.RaftInput.PeerCrashed;
@@ -203,7 +204,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private long lastTickNanos;
     private long activeNanos;
 
-    private NodeHub(ActorContext<Message> context, TimerScheduler<Message> timers, HubSetup setup) {
+    private NodeHub(ActorContext<Message> context, TimerScheduler<Message> timers, HubSetup setup, ClusterClock clock) {
         super(context);
         this.timers = timers;
         this.setup = setup;
@@ -212,7 +213,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 : Optional.empty();
         this.quiescence =
                 new QuiescenceTracker(setup.silence().toNanos(), setup.random().nextLong());
-        this.clocks = new ClockOffsetEstimator(setup.own(), ClusterClock.get(context.getSystem()), setup.link());
+        this.clocks = new ClockOffsetEstimator(setup.own(), clock, setup.link());
         this.absent = new AbsentMembers(setup.silence().toNanos());
         this.splitter = new MessageSplitter(context.getSystem().settings().config());
         this.lastTickNanos = setup.clock().getAsLong();
@@ -220,16 +221,25 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     /** Creates the hub of a node. */
     public static Behavior<Message> create(HubSetup setup) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new NodeHub(context, timers, setup)));
+        return Behaviors.setup(context -> create(setup, ClusterClock.get(context.getSystem())));
+    }
+
+    /** Creates a hub that reports the peers' times of day to {@code clock}. */
+    public static Behavior<Message> create(HubSetup setup, ClusterClock clock) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new NodeHub(context, timers, setup, clock)));
     }
 
     /** Returns a link to the hubs of {@code members} and of any other node in the cluster. */
     public static Link link(ActorSystem<?> system, Members members) {
+        return link(new ArteryRemoting(system), members);
+    }
+
+    /** Returns a link that sends through {@code remoting}. */
+    public static Link link(Remoting remoting, Members members) {
         // Uses a selection, because the other hub has the same name in every process and may not exist yet; see
         // ReplicaAddress.
-        return (to, message) -> Adapter.toClassic(system)
-                .actorSelection(members.hubPath(to))
-                .tell(message, org.apache.pekko.actor.ActorRef.noSender());
+        return (to, message) ->
+                remoting.select(members.hubPath(to)).tell(message, org.apache.pekko.actor.ActorRef.noSender());
     }
 
     @Override

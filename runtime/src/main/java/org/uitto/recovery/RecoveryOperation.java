@@ -121,10 +121,8 @@ final class RecoveryOperation {
 
     private boolean awaitStatus(Survivor survivor, Predicate<GroupStatus> condition) {
         while (true) {
-            boolean isMet = access.status(group, survivor.contact(), STATUS_TIMEOUT)
-                    .handle((status, failure) -> status != null && condition.test(status.group()))
-                    .toCompletableFuture()
-                    .join();
+            boolean isMet = platform.join(access.status(group, survivor.contact(), STATUS_TIMEOUT)
+                    .handle((status, failure) -> status != null && condition.test(status.group())));
             if (isMet || platform.nanoTime() > deadlineNanos) {
                 return isMet;
             }

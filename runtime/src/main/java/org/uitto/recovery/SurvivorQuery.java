@@ -73,7 +73,7 @@ final class SurvivorQuery {
                             .toCompletableFuture()));
             asked.addAll(next);
             next.clear();
-            requests.forEach((contact, request) -> request.join().ifPresent(status -> {
+            requests.forEach((contact, request) -> platform.join(request).ifPresent(status -> {
                 replies.put(status.group().node(), new Reply(contact, status.group()));
                 status.group()
                         .configuration()

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.backup.EntityLayoutReader.Layout;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
+import org.uitto.platform.Platform;
 
 class EntityTypeCopierTest {
     private static final String FIRST = "entities-T";
@@ -41,7 +42,7 @@ class EntityTypeCopierTest {
         BackupLabel label = new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty());
         try (BackupWriter writer = BackupWriter.create(folder.resolve("backup"), label)) {
             Map<String, String> failed = new EntityTypeCopier(
-                            "T", () -> completedFuture(layouts.apply(queries.getAndIncrement())))
+                            Platform.jvm(), "T", () -> completedFuture(layouts.apply(queries.getAndIncrement())))
                     .copy(writer, List.of(requested).stream().map(GroupId::new).toList(), (group, needsSnapshot) -> {
                         if (unavailable.contains(group.value())) {
                             return Optional.of(group + " has no leader.");

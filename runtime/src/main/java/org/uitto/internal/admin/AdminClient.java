@@ -25,6 +25,7 @@ import org.uitto.node.Contact;
 import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.node.GroupDirectory.ListGroups;
 import org.uitto.node.ReplicaAddress;
+import org.uitto.node.internal.Remoting;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
@@ -37,20 +38,19 @@ import org.uitto.tls.internal.operator.OperatorLogins;
 public final class AdminClient {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final Function<String, ActorSelection> selections;
+    private final Remoting remoting;
     private final OperatorLogins logins;
 
-    public AdminClient(ActorSystem<?> system, UittoSettings settings) {
-        this(system, settings, Adapter.toClassic(system)::actorSelection);
-    }
-
-    /** Creates a client that reaches the actor at a path through {@code selections}, such as those of a simulated network. */
-    public AdminClient(ActorSystem<?> system, UittoSettings settings, Function<String, ActorSelection> selections) {
+    public AdminClient(ActorSystem<?> system, UittoSettings settings, Remoting remoting) {
         this.system = system;
-        this.selections = selections;
+        this.remoting = remoting;
         this.settings = settings;
         this.logins = new OperatorLogins(
-                system, Connections.of(system.settings().config()).encrypted(), selections);
+                system, Connections.of(system.settings().config()).encrypted(), remoting::select);
+    }
+
+    Remoting remoting() {
+        return remoting;
     }
 
     public OperatorLogins logins() {
@@ -87,7 +87,7 @@ public final class AdminClient {
             Class<Reply> reply,
             Function<ActorRef<Reply>, ReplicaInput> request,
             Duration timeout) {
-        ActorSelection replica = selections.apply(replicaPath(group, contact));
+        ActorSelection replica = remoting.select(replicaPath(group, contact));
         return CompletionStageConverter.of(
                         system,
                         Patterns.askWithReplyTo(replica, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout))
@@ -113,7 +113,7 @@ public final class AdminClient {
 
     /** Returns all groups of the node at {@code contact} as one page. */
     public CompletionStage<Groups> directory(String contact, Duration timeout) {
-        ActorSelection directory = selections.apply(settings.members().groupsPath(parseAddress(contact)));
+        ActorSelection directory = remoting.select(settings.members().groupsPath(parseAddress(contact)));
         return groups(directory, Optional.empty(), new ArrayList<>(), timeout);
     }
 

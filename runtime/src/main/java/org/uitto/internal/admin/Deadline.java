@@ -1,24 +1,27 @@
 package org.uitto.internal.admin;
 
 import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.platform.Platform;
 
 /**
  * A deadline for replies from other nodes.
  *
  * @param atNanos the time on this process's monotonic clock
  */
-public record Deadline(long atNanos) {
+public record Deadline(Platform platform, long atNanos) {
     /** The smallest useful ask timeout. */
     private static final Duration MIN_REMAINING = Duration.ofMillis(1);
 
     /** Returns the deadline that is {@code timeout} from now. */
-    public static Deadline in(Duration timeout) {
-        return new Deadline(System.nanoTime() + timeout.toNanos());
+    public static Deadline in(ActorSystem<?> system, Duration timeout) {
+        Platform platform = Platform.of(system);
+        return new Deadline(platform, platform.nanoTime() + timeout.toNanos());
     }
 
     /** Returns the remaining time, but at least 1 ms. */
     public Duration remaining() {
-        Duration remaining = Duration.ofNanos(atNanos - System.nanoTime());
+        Duration remaining = Duration.ofNanos(atNanos - platform.nanoTime());
         return remaining.compareTo(MIN_REMAINING) < 0 ? MIN_REMAINING : remaining;
     }
 
@@ -28,6 +31,6 @@ public record Deadline(long atNanos) {
 
     /** Returns whether the deadline will have expired after {@code pause}. */
     boolean expiresWithin(Duration pause) {
-        return System.nanoTime() + pause.toNanos() - atNanos >= 0;
+        return platform.nanoTime() + pause.toNanos() - atNanos >= 0;
     }
 }

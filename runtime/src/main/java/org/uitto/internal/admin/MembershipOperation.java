@@ -54,7 +54,7 @@ public final class MembershipOperation {
         this.group = group;
         this.planned = planned;
         this.change = change;
-        this.deadline = Deadline.in(timeout);
+        this.deadline = Deadline.in(system, timeout);
     }
 
     /**

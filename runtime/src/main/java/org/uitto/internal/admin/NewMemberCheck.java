@@ -1,9 +1,6 @@
 package org.uitto.internal.admin;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
@@ -102,17 +98,10 @@ final class NewMemberCheck {
                 resolver);
     }
 
-    private static Set<String> socketAddresses(String contact) {
+    private Set<String> socketAddresses(String contact) {
         return Contact.parse(contact).stream()
-                .flatMap(parsed -> addresses(parsed.host()).map(address -> address + ":" + parsed.port()))
+                .flatMap(parsed ->
+                        adminClient.remoting().addressesOf(parsed.host()).map(address -> address + ":" + parsed.port()))
                 .collect(Collectors.toSet());
-    }
-
-    private static Stream<String> addresses(String host) {
-        try {
-            return Arrays.stream(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress);
-        } catch (UnknownHostException e) {
-            return Stream.empty(); // The host names that the nodes use for each other need not resolve here.
-        }
     }
 }

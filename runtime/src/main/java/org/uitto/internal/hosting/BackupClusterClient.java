@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.backup.BackupCluster;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.KeeperMessage;
@@ -28,6 +26,7 @@ import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.pieces.PatientAsk;
+import org.uitto.platform.Platform;
 import org.uitto.recovery.Recovery;
 import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
@@ -39,6 +38,7 @@ import org.uitto.role.GroupStatus;
 
 /** Gives backups and recoveries access to the cluster. */
 public final class BackupClusterClient implements BackupCluster, Recovery.Access {
+    private final NodeEnvironment environment;
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final LocalReplicaRunner hosting;
@@ -53,13 +53,13 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
 
     /** @param contacts the candidate addresses of a group's replicas */
     public BackupClusterClient(
-            ActorSystem<?> system,
-            UittoSettings settings,
+            NodeEnvironment environment,
             LocalReplicaRunner hosting,
             AdminClient adminClient,
             Function<GroupId, KnownAddresses> contacts) {
-        this.system = system;
-        this.settings = settings;
+        this.environment = environment;
+        this.system = environment.system();
+        this.settings = environment.settings();
         this.hosting = hosting;
         this.adminClient = adminClient;
         this.contacts = contacts;
@@ -117,11 +117,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
 
     @Override
     public CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
-        return ServiceLoader.load(EntityLayoutReader.class, EntityLayoutReader.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/"
-                        + EntityLayoutReader.class.getName() + ". Keep that file when you repackage Uitto."))
-                .read(system, entityType);
+        return environment.layoutOf(entityType);
     }
 
     @Override
@@ -131,7 +127,8 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
 
     @Override
     public Optional<Instant> lastWritten(GroupId group, String contact, long lastIndex, Duration timeout) {
-        return LogTail.find(this, group, contact, lastIndex, timeout, CommandTimestampReader::last);
+        return LogTail.find(
+                Platform.of(system), this, group, contact, lastIndex, timeout, CommandTimestampReader::last);
     }
 
     @Override
@@ -149,7 +146,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
 
     @Override
     public ActorSelection newBeginnings(String contact) {
-        return Adapter.toClassic(system).actorSelection(path(contact, RecoveryAgent.NAME));
+        return environment.remoting().select(path(contact, RecoveryAgent.NAME));
     }
 
     @Override

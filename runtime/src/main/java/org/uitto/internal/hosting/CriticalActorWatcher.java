@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -27,7 +26,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
  * an error and shuts down, to be restarted with its data intact. A client system, which may be any application, logs
  * the error and continues.
  */
-public final class CriticalActorWatcher {
+final class CriticalActorWatcher implements ActorWatcher {
     /** The name prefix of the remoting streams. */
     private static final String REMOTE = "remote";
 
@@ -60,7 +59,7 @@ public final class CriticalActorWatcher {
     private final AtomicBoolean isShuttingDown = new AtomicBoolean();
 
     /** @param isNode whether the system hosts replicas */
-    public CriticalActorWatcher(ActorSystem<?> system, boolean isNode) {
+    CriticalActorWatcher(ActorSystem<?> system, boolean isNode) {
         this.system = system;
         this.isNode = isNode;
         this.watcher = system.systemActorOf(watcher(), "uitto-lasting", Props.empty());
@@ -110,35 +109,19 @@ public final class CriticalActorWatcher {
         return actor.path().name().startsWith(REMOTE) ? ((InternalActorRef) actor).getParent() : actor;
     }
 
-    /** Starts watching {@code actor}. */
-    public <T> ActorRef<T> add(ActorRef<T> actor) {
-        return add(actor, onUnexpectedTermination -> {});
-    }
-
-    /** @param afterwards called with the actor when it has terminated */
-    <T> ActorRef<T> add(ActorRef<T> actor, Consumer<ActorRef<T>> afterwards) {
-        whenTerminated(actor, () -> {
-            onUnexpectedTermination(actor);
-            afterwards.accept(actor);
-        });
-        return actor;
-    }
-
-    /**
-     * Runs {@code onTerminated}, which must be quick, when {@code actor} terminates. Does not log the termination or
-     * shut down.
-     */
-    void whenTerminated(ActorRef<?> actor, Runnable onTerminated) {
+    @Override
+    public void whenTerminated(ActorRef<?> actor, Runnable onTerminated) {
         watcher.tell(new Watch(actor, onTerminated));
     }
 
-    /** Returns whether the actor system is terminating, in which case all actors are expected to stop. */
-    boolean isSystemTerminating() {
+    @Override
+    public boolean isSystemTerminating() {
         ExtendedActorSystem all = (ExtendedActorSystem) Adapter.toClassic(system);
         return all.isTerminating() || all.guardian().isTerminated();
     }
 
-    private void onUnexpectedTermination(ActorRef<?> actor) {
+    @Override
+    public void onUnexpectedTermination(ActorRef<?> actor) {
         if (isSystemTerminating()) {
             return;
         }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
@@ -18,10 +19,12 @@ final class GroupAbsenceCheck {
     private final AdminClient admin;
     private final GroupId group;
     private final Duration startTime;
+    private final LongSupplier clock;
     private final List<Node> nodes;
 
     /** @param startTime how long a node that has just become reachable may take to start its replicas */
-    GroupAbsenceCheck(AdminClient admin, GroupId group, List<Contact> nodes, Duration startTime) {
+    GroupAbsenceCheck(AdminClient admin, GroupId group, List<Contact> nodes, Duration startTime, LongSupplier clock) {
+        this.clock = clock;
         this.admin = admin;
         this.group = group;
         this.startTime = startTime;
@@ -75,14 +78,14 @@ final class GroupAbsenceCheck {
         volatile int version = ClusterVersion.PENDING;
         private boolean isAsking;
         private boolean wasSilent;
-        private long askAtNanos = System.nanoTime();
+        private long askAtNanos = clock.getAsLong();
 
         Node(String contact) {
             this.contact = contact;
         }
 
         synchronized boolean poll() {
-            if (version == ClusterVersion.PENDING && !isAsking && System.nanoTime() - askAtNanos >= 0) {
+            if (version == ClusterVersion.PENDING && !isAsking && clock.getAsLong() - askAtNanos >= 0) {
                 isAsking = true;
                 var unused = ask(contact).whenComplete((accepted, failure) -> {
                     if (failure == null) {
@@ -99,7 +102,7 @@ final class GroupAbsenceCheck {
             isAsking = false;
             version = wasSilent ? ClusterVersion.PENDING : accepted;
             wasSilent = false;
-            askAtNanos = System.nanoTime() + startTime.toNanos();
+            askAtNanos = clock.getAsLong() + startTime.toNanos();
         }
 
         private synchronized void onTimeout() {

@@ -16,19 +16,17 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorPath;
-import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.log.GroupId;
 import org.uitto.node.Members;
 import org.uitto.node.ReplicaAddress;
-import org.uitto.pieces.MessageBatching;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
@@ -36,17 +34,13 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.StopReplica;
 
 /** Starts, stops and tracks the replicas of one node, each independently of the others. Thread-safe. */
 final class HostedGroups {
-    private record Watch(GroupId group, ActorRef<ReplicaInput> replica) implements NoSerializationVerificationNeeded {}
-
-    private record ReplicaTerminated(Watch watch) implements NoSerializationVerificationNeeded {}
 
     private final ActorSystem<?> system;
     private final Props props;
     private final Duration transferTimeout;
-    private final CriticalActorWatcher criticalActors;
+    private final NodeEnvironment environment;
     private final Consumer<GroupId> onUnexpectedStop;
     private final Consumer<ActorPath> onDemand;
-    private final ActorRef<Object> watcher;
 
     private final SortedMap<GroupId, ActorRef<ReplicaInput>> running = new ConcurrentSkipListMap<>();
 
@@ -60,10 +54,12 @@ final class HostedGroups {
     /** A running replica, with its pending stop and restart requests, if any. */
     private static final class Lifecycle {
         final ActorRef<ReplicaInput> replica;
+        final int incarnation;
         Optional<CompletableFuture<Done>> stopping = Optional.empty();
         Optional<IntFunction<Behavior<ReplicaInput>>> pendingStart = Optional.empty();
 
-        Lifecycle(ActorRef<ReplicaInput> replica) {
+        Lifecycle(ActorRef<ReplicaInput> replica, int incarnation) {
+            this.incarnation = incarnation;
             this.replica = replica;
         }
     }
@@ -71,38 +67,16 @@ final class HostedGroups {
     /**
      * Creates an instance without groups.
      *
-     * @param props the props of the replica actors
-     * @param transferTimeout how long a stopping replica may take to transfer leadership
      * @param onUnexpectedStop called with the group of a replica that terminated without being asked to
      * @param onDemand called with the path of a Raft actor that has a request waiting; see {@link ReplicaForwarder}
      */
-    HostedGroups(
-            ActorSystem<?> system,
-            Props props,
-            Duration transferTimeout,
-            CriticalActorWatcher criticalActors,
-            Consumer<GroupId> onUnexpectedStop,
-            Consumer<ActorPath> onDemand) {
-        this.system = system;
-        this.props = props;
-        this.transferTimeout = transferTimeout;
-        this.criticalActors = criticalActors;
+    HostedGroups(NodeEnvironment environment, Consumer<GroupId> onUnexpectedStop, Consumer<ActorPath> onDemand) {
+        this.environment = environment;
+        this.system = environment.system();
+        this.props = DispatcherSelector.fromConfig(environment.settings().replicaDispatcher());
+        this.transferTimeout = environment.settings().raft().electionTimeoutMax();
         this.onUnexpectedStop = onUnexpectedStop;
         this.onDemand = onDemand;
-        this.watcher = criticalActors.add(system.systemActorOf(watcher(), "uitto-hosted", Props.empty()));
-    }
-
-    private Behavior<Object> watcher() {
-        return Behaviors.setup(context -> Behaviors.receive(Object.class)
-                .onMessage(Watch.class, watch -> {
-                    context.watchWith(watch.replica(), new ReplicaTerminated(watch));
-                    return Behaviors.same();
-                })
-                .onMessage(ReplicaTerminated.class, onTerminated -> {
-                    onTerminated(onTerminated.watch());
-                    return Behaviors.same();
-                })
-                .build());
     }
 
     /**
@@ -118,24 +92,28 @@ final class HostedGroups {
         } else if (current.stopping.isPresent()) {
             current.pendingStart = Optional.of(behavior);
         } else {
-            system.log().debug("The replica of {} is already running", group);
+            environment.log().debug("The replica of {} is already running", group);
         }
     }
 
     /** Each incarnation gets a new actor name; see {@link ReplicaAddress}. */
     private void spawn(GroupId group, IntFunction<Behavior<ReplicaInput>> behavior) {
-        int start = MessageBatching.get(system).nextIncarnation(criticalActors::add);
+        int start = environment.nextIncarnation();
         ActorRef<ReplicaInput> replica =
-                system.systemActorOf(behavior.apply(start), Members.replicaName(group, start), props);
-        groups.put(group, new Lifecycle(replica));
+                environment.spawn(behavior.apply(start), Members.replicaName(group, start), props);
+        groups.put(group, new Lifecycle(replica, start));
         running.put(group, replica);
-        watcher.tell(new Watch(group, replica));
+        environment.watcher().whenTerminated(replica, () -> onTerminated(group, replica));
         ActorRef<Object> forwarder = forwarders.get(group);
         if (forwarder == null) {
             forwarders.put(
                     group,
-                    criticalActors.add(system.systemActorOf(
-                            ReplicaForwarder.create(replica, onDemand), Members.gateName(group), Props.empty())));
+                    environment
+                            .watcher()
+                            .add(environment.spawn(
+                                    ReplicaForwarder.create(replica, onDemand),
+                                    Members.gateName(group),
+                                    Props.empty())));
         } else {
             forwarder.tell(new ReplicaForwarder.SwitchTo(replica));
         }
@@ -166,7 +144,7 @@ final class HostedGroups {
     }
 
     private CompletionStage<Done> transferLeadership(ActorRef<ReplicaInput> replica) {
-        return transferLeadership(replica, Deadline.in(transferTimeout));
+        return transferLeadership(replica, Deadline.in(system, transferTimeout));
     }
 
     /** Retries until the deadline, because a transfer that was already in progress may time out early. */
@@ -186,31 +164,36 @@ final class HostedGroups {
                         : CompletableFuture.completedFuture(Done.getInstance()));
     }
 
+    /** Returns this incarnation of the replica of {@code group}; empty if it has terminated. */
+    synchronized Optional<ActorRef<ReplicaInput>> find(GroupId group, int incarnation) {
+        return Optional.ofNullable(groups.get(group))
+                .filter(current -> current.incarnation == incarnation)
+                .map(current -> current.replica);
+    }
+
     /** Records that this incarnation of the replica is about to stop at the request of its behavior. */
     synchronized void onSelfStop(GroupId group, int start) {
         Lifecycle current = groups.get(group);
-        if (current != null
-                && current.stopping.isEmpty()
-                && current.replica.path().name().equals(Members.replicaName(group, start))) {
+        if (current != null && current.stopping.isEmpty() && current.incarnation == start) {
             current.stopping = Optional.of(new CompletableFuture<>());
         }
     }
 
-    private void onTerminated(Watch watch) {
+    private void onTerminated(GroupId group, ActorRef<ReplicaInput> replica) {
         Optional<CompletableFuture<Done>> waiting;
         synchronized (this) {
-            Lifecycle current = groups.get(watch.group());
-            if (current == null || !current.replica.equals(watch.replica())) {
+            Lifecycle current = groups.get(group);
+            if (current == null || !current.replica.equals(replica)) {
                 return;
             }
-            groups.remove(watch.group());
-            running.remove(watch.group());
+            groups.remove(group);
+            running.remove(group);
             waiting = current.stopping;
-            current.pendingStart.ifPresent(behavior -> start(watch.group(), behavior));
+            current.pendingStart.ifPresent(behavior -> start(group, behavior));
         }
         waiting.ifPresentOrElse(stopped -> stopped.complete(Done.getInstance()), () -> {
-            if (!criticalActors.isSystemTerminating()) {
-                onUnexpectedStop.accept(watch.group());
+            if (!environment.watcher().isSystemTerminating()) {
+                onUnexpectedStop.accept(group);
             }
         });
     }

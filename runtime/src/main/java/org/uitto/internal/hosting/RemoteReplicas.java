@@ -7,9 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.internal.settings.SettingException;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
@@ -28,15 +25,14 @@ final class RemoteReplicas implements ReplicaLocator {
     /** The time without any reply after which the replicas' reachability is probed. */
     private static final Duration MAX_PROBE_DELAY = Duration.ofSeconds(2);
 
-    private final ActorSystem<?> system;
-    private final ActorRefResolver resolver;
+    private final NodeEnvironment environment;
     private final UittoSettings settings;
     private final GroupId group;
     private final KnownAddresses contacts;
     private final Map<String, ActorRef<ReplicaInput>> remote = new ConcurrentHashMap<>();
     private final Optional<Lookout> reachability;
     /**
-     * The {@link System#nanoTime()} of the oldest request without a reply; empty if any replica has replied since the
+     * The monotonic time of the oldest request without a reply; empty if any replica has replied since the
      * last request.
      */
     private Optional<Long> silentSinceNanos = Optional.empty();
@@ -48,20 +44,15 @@ final class RemoteReplicas implements ReplicaLocator {
      * @param reachability diagnoses addresses that do not reply
      */
     RemoteReplicas(
-            ActorSystem<?> system,
-            UittoSettings settings,
-            GroupId group,
-            KnownAddresses contacts,
-            Optional<Lookout> reachability) {
+            NodeEnvironment environment, GroupId group, KnownAddresses contacts, Optional<Lookout> reachability) {
         this.reachability = reachability;
-        this.system = system;
-        this.resolver = ActorRefResolver.get(system);
-        this.settings = settings;
+        this.environment = environment;
+        this.settings = environment.settings();
         this.group = group;
         this.contacts = contacts;
         if (contacts.all().isEmpty()) {
             throw SettingException.at(
-                    system.settings().config(),
+                    environment.system().settings().config(),
                     "uitto.contact-points",
                     "no address is configured to find the leader of " + group
                             + ". List at least one member here as host:port, or all of them in uitto.members.");
@@ -99,7 +90,7 @@ final class RemoteReplicas implements ReplicaLocator {
         ReplicaAddress address = ReplicaAddress.parse(contact).orElseThrow();
         // Without an incarnation number, this resolves to a nonexistent actor in the right actor system.
         ActorRef<ReplicaInput> found =
-                resolver.resolveActorRef(settings.members().exactReplicaPath(group, address));
+                environment.remoting().resolve(settings.members().exactReplicaPath(group, address));
         if (!isLocal(
                 found)) { // Local refs are not cached: they are bound to one actor instance, which may not have started
             // yet.
@@ -114,8 +105,13 @@ final class RemoteReplicas implements ReplicaLocator {
         selection(contact).tell(request, org.apache.pekko.actor.ActorRef.noSender());
     }
 
+    @Override
+    public boolean isLocal(ActorRef<ReplicaInput> replica) {
+        return environment.remoting().isLocal(replica);
+    }
+
     private void probeIfUnresponsive(Lookout probe, String contact) {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         long since = silentSinceNanos.orElse(now);
         silentSinceNanos = Optional.of(since);
         long probeDelayNanos = Math.min(
@@ -132,6 +128,6 @@ final class RemoteReplicas implements ReplicaLocator {
      */
     ActorSelection selection(String contact) {
         ReplicaAddress address = ReplicaAddress.parse(contact).orElseThrow();
-        return Adapter.toClassic(system).actorSelection(settings.members().replicaPath(group, address));
+        return environment.remoting().select(settings.members().replicaPath(group, address));
     }
 }

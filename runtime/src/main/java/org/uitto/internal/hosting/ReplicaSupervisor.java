@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.concurrent.internal.CompletionStageConverter;
@@ -16,8 +16,6 @@ import org.uitto.damage.DamagedSnapshot;
 import org.uitto.log.GroupId;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
-import org.uitto.node.Members;
-import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RoleObserver;
 
@@ -32,19 +30,15 @@ final class ReplicaSupervisor {
 
     private final ActorSystem<?> system;
     private final HostedGroups hosted;
-    private final CriticalActorWatcher criticalActors;
+    private final NodeEnvironment environment;
     private final Consumer<ReplicaDefinition> start;
     private final Map<GroupId, ReplicaDefinition> actors = new ConcurrentHashMap<>();
     private final Map<GroupId, Duration> backoffs = new ConcurrentHashMap<>();
 
     /** @param start starts a replica of an actor after the previous one has terminated */
-    ReplicaSupervisor(
-            ActorSystem<?> system,
-            HostedGroups hosted,
-            CriticalActorWatcher criticalActors,
-            Consumer<ReplicaDefinition> start) {
-        this.system = system;
-        this.criticalActors = criticalActors;
+    ReplicaSupervisor(NodeEnvironment environment, HostedGroups hosted, Consumer<ReplicaDefinition> start) {
+        this.environment = environment;
+        this.system = environment.system();
         this.hosted = hosted;
         this.start = start;
     }
@@ -76,7 +70,8 @@ final class ReplicaSupervisor {
     }
 
     private void logTermination(String subject, Duration backoff) {
-        system.log()
+        environment
+                .log()
                 .error(
                         "{} terminated unexpectedly. If no failure is logged above, a remote message may have stopped it: restrict"
                                 + " the remoting port to members and clients, see docs/operate/security.md. The replica restarts in {} s"
@@ -111,8 +106,7 @@ final class ReplicaSupervisor {
     }
 
     private boolean isRunning(GroupId group, int incarnation) {
-        ActorRef<ReplicaInput> current = hosted.running().get(group);
-        return current != null && current.path().name().equals(Members.replicaName(group, incarnation));
+        return hosted.find(group, incarnation).isPresent();
     }
 
     private final class Observer implements RoleObserver {
@@ -129,15 +123,20 @@ final class ReplicaSupervisor {
         /** Watches the replica's log and snapshot actors, whose termination nothing else would detect. */
         @Override
         public void onStarted(RoleState initial, LogView log) {
-            String raft = "/system/" + Members.replicaName(group, incarnation) + "/" + PeerTransport.RAFT + "/";
+            hosted.find(group, incarnation)
+                    .ifPresent(replica -> watchChildren(replica.path().child(PeerTransport.RAFT)));
+        }
+
+        private void watchChildren(ActorPath raft) {
             for (String part : List.of("log-*", PeerTransport.SNAPSHOTS)) {
                 CompletionStageConverter.of(
                                 system,
                                 Adapter.toClassic(system)
-                                        .actorSelection(raft + part)
+                                        .actorSelection(raft.child(part))
                                         .resolveOne(MAX_BACKOFF))
-                        .thenAccept(found ->
-                                criticalActors.whenTerminated(Adapter.toTyped(found), () -> onChildTerminated(found)));
+                        .thenAccept(found -> environment
+                                .watcher()
+                                .whenTerminated(Adapter.toTyped(found), () -> onChildTerminated(found)));
             }
         }
 
@@ -146,7 +145,7 @@ final class ReplicaSupervisor {
          * which becomes apparent a moment later.
          */
         private void onChildTerminated(org.apache.pekko.actor.ActorRef part) {
-            if (criticalActors.isSystemTerminating()) {
+            if (environment.watcher().isSystemTerminating()) {
                 return;
             }
             system.scheduler()
@@ -186,7 +185,9 @@ final class ReplicaSupervisor {
                 return;
             }
             Duration backoff = nextBackoff(group);
-            system.log().warn("The replica of {} restarts in {} s from its durable data.", group, backoff.toSeconds());
+            environment
+                    .log()
+                    .warn("The replica of {} restarts in {} s from its durable data.", group, backoff.toSeconds());
             scheduleRestart(backoff, group, incarnation);
         }
     }

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
+import org.uitto.node.internal.ArteryRemoting;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 class AdminClientTest {
@@ -28,7 +29,8 @@ class AdminClientTest {
     void toleratesAGroupStoppingDuringAStatusQuery() {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
         try {
-            AdminClient client = new AdminClient(kit.system(), UittoSettings.of(kit.system()));
+            AdminClient client =
+                    new AdminClient(kit.system(), UittoSettings.of(kit.system()), new ArteryRemoting(kit.system()));
 
             NodeReplicas status = client.local(new ShrinkingMap(), Duration.ofSeconds(1))
                     .toCompletableFuture()

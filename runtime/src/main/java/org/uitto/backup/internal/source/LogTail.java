@@ -11,6 +11,7 @@ import org.uitto.backup.KeeperMessage.GetEntries;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
+import org.uitto.platform.Platform;
 
 /** Searches backwards from the end of a node's log for information that most entries carry. */
 public final class LogTail {
@@ -24,6 +25,7 @@ public final class LogTail {
      * {@code lastIndex}. Blocks.
      */
     public static <T> Optional<T> find(
+            Platform platform,
             BackupCluster cluster,
             GroupId group,
             String contact,
@@ -36,10 +38,8 @@ public final class LogTail {
                 Optional<T> found = Optional.empty();
                 for (long next = first; next <= lastIndex; ) {
                     long from = next;
-                    Entries reply = cluster.<Entries>ask(
-                                    contact, replyTo -> new GetEntries(group, from, lastIndex, replyTo), timeout)
-                            .toCompletableFuture()
-                            .join();
+                    Entries reply = platform.join(cluster.<Entries>ask(
+                            contact, replyTo -> new GetEntries(group, from, lastIndex, replyTo), timeout));
                     List<EntryBatch> batches = BackupLayout.toBatches(reply.batches());
                     Optional<T> earlier = found;
                     found = extractor.apply(batches).or(() -> earlier);

@@ -26,7 +26,7 @@ public final class EntityIdPager {
         this.node = node;
         this.key = key;
         this.ranges = layout.ranges();
-        this.deadline = Deadline.in(timeout);
+        this.deadline = Deadline.in(node.system(), timeout);
     }
 
     /** Returns the page that starts after {@code after}, or the first page. */

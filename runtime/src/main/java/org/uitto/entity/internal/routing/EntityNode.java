@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
@@ -17,11 +20,21 @@ import org.uitto.internal.admin.SplitChecks;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 
-/** The access of entity types to the replicated actors of one node or client. A simulation overrides it. Thread-safe. */
+/** The access of entity types to the replicated actors of one node or client.  Thread-safe. */
 public class EntityNode {
     private final ActorSystem<?> system;
+    private final Supplier<Raft> raft;
 
     public EntityNode(ActorSystem<?> system) {
+        this(system, () -> Raft.get(system));
+    }
+
+    public EntityNode(Raft raft) {
+        this(raft.environment().system(), () -> raft);
+    }
+
+    private EntityNode(ActorSystem<?> system, Supplier<Raft> raft) {
+        this.raft = raft;
         this.system = system;
     }
 
@@ -29,8 +42,17 @@ public class EntityNode {
         return system;
     }
 
+    /** Returns the id of this node, which must host replicas. */
+    public String name() {
+        return raft.get().node().map(Object::toString).orElseThrow();
+    }
+
+    public Operations operations() {
+        return raft.get().operations();
+    }
+
     public long nanoTime() {
-        return System.nanoTime();
+        return raft.get().environment().nanoTime();
     }
 
     public void schedule(Duration delay, Runnable task) {
@@ -39,7 +61,7 @@ public class EntityNode {
 
     /** Returns the proxy of a group. */
     public ActorRef<Object> ref(String group) {
-        return Raft.get(system).ref(Object.class, group);
+        return raft.get().ref(Object.class, group);
     }
 
     public <T> CompletionStage<T> ask(String group, Function<ActorRef<T>, EntityCommand<?>> command, Duration timeout) {
@@ -51,7 +73,7 @@ public class EntityNode {
     public <T> CompletionStage<T> read(
             String group, Consistency consistency, Function<ActorRef<T>, EntityCommand<?>> command, Duration timeout) {
         return CompletionStageConverter.direct(
-                Raft.get(system).<EntityCommand<?>, T>read(group, consistency, command, timeout));
+                raft.get().<EntityCommand<?>, T>read(group, consistency, command, timeout));
     }
 
     /** Like {@link #read}, but completes on the callback dispatcher. */
@@ -61,28 +83,33 @@ public class EntityNode {
     }
 
     public CompletionStage<ReadToken> token(String group, Duration timeout) {
-        return Raft.get(system).token(group, timeout);
+        return raft.get().token(group, timeout);
     }
 
     public void start(ReplicatedActor<?> actor) {
-        Raft.get(system).start(actor);
+        raft.get().start(actor);
     }
 
     /** Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. */
     public void hideUntil(String group, CompletionStage<?> isInUse) {
-        Raft.get(system).operations().hideUntil(group, isInUse);
+        raft.get().operations().hideUntil(group, isInUse);
     }
 
     public void stop(String group) {
-        Raft.get(system).stop(group);
+        raft.get().stop(group);
     }
 
     /** Opens the stored layout of a type, passes it to {@code onRead} if there is one, and returns the means to store later ones. */
     public Consumer<GroupLayout> layoutStore(EntityTypeKey<?> key, Consumer<GroupLayout> onRead) {
-        return GroupCountStore.start(system, key, onRead);
+        var store = raft.get()
+                .environment()
+                .spawn(
+                        GroupCountStore.props(GroupCountStore.persistenceId(key, name()), onRead),
+                        "uitto-groups-of-" + key.group());
+        return Adapter.<GroupLayout>toTyped(store)::tell;
     }
 
     public SplitChecks checks() {
-        return Raft.get(system).operations().splitChecks();
+        return raft.get().operations().splitChecks();
     }
 }

@@ -1,16 +1,12 @@
 package org.uitto.entity.internal.routing;
 
 import java.util.function.Consumer;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
-import org.uitto.Raft;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 
@@ -31,25 +27,9 @@ public final class GroupCountStore extends AbstractPersistentActor {
         this.whenRead = whenRead;
     }
 
-    /**
-     * Recovers the stored layout of a type. Call once per actor system.
-     *
-     * @param whenRead receives the latest stored layout, if there is one
-     * @return stores a layout, unless it is stored already
-     */
-    public static Consumer<GroupLayout> start(
-            ActorSystem<?> system, EntityTypeKey<?> key, Consumer<GroupLayout> whenRead) {
-        var store = ((ExtendedActorSystem) Adapter.toClassic(system))
-                .systemActorOf(props(persistenceId(system, key), whenRead), "uitto-groups-of-" + key.group());
-        return layout -> store.tell(layout, org.apache.pekko.actor.ActorRef.noSender());
-    }
-
+    /** Returns the store, which passes the latest stored layout to {@code whenRead} if there is one, and stores those that it receives. */
     public static Props props(String persistenceId, Consumer<GroupLayout> whenRead) {
         return Props.create(GroupCountStore.class, () -> new GroupCountStore(persistenceId, whenRead));
-    }
-
-    public static String persistenceId(ActorSystem<?> system, EntityTypeKey<?> key) {
-        return persistenceId(key, Raft.get(system).node().map(Object::toString).orElseThrow());
     }
 
     public static String persistenceId(EntityTypeKey<?> key, String node) {

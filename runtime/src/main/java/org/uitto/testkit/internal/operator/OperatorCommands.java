@@ -263,7 +263,7 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
 
     @Override
     public Optional<Instant> lastWritten(GroupId group, String contact, long lastIndex, Duration timeout) {
-        return LogTail.find(this, group, contact, lastIndex, timeout, CommandTimestampReader::last);
+        return LogTail.find(platform, this, group, contact, lastIndex, timeout, CommandTimestampReader::last);
     }
 
     @Override

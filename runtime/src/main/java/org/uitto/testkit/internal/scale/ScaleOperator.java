@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorPaths;
 import org.apache.pekko.actor.ActorSelection;
@@ -36,6 +37,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupDirectory;
+import org.uitto.node.internal.Remoting;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.TransferOutcome;
@@ -82,8 +84,27 @@ final class ScaleOperator implements Balancing.Access {
         this.cluster = cluster;
         this.groups = groups;
         this.process = cluster.startProcess("operator");
-        this.admin = new AdminClient(
-                cluster.system(), cluster.settings(), path -> selections.computeIfAbsent(path, this::select));
+        this.admin = new AdminClient(cluster.system(), cluster.settings(), new Remoting() {
+            @Override
+            public ActorSelection select(String path) {
+                return selections.computeIfAbsent(path, ScaleOperator.this::select);
+            }
+
+            @Override
+            public <T> ActorRef<T> resolve(String path) {
+                return Adapter.toTyped(select(path).anchor());
+            }
+
+            @Override
+            public boolean isLocal(ActorRef<?> actor) {
+                return false;
+            }
+
+            @Override
+            public Stream<String> addressesOf(String host) {
+                return Stream.of(host);
+            }
+        });
         this.search = new LeaderSearch(admin, group -> new KnownAddresses(cluster.addresses()));
         this.balancing = new Balancing(cluster.system(), this);
     }

@@ -1,0 +1,163 @@
+package org.uitto.internal.hosting;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.Logger;
+import org.uitto.access.InboundConnections;
+import org.uitto.backup.EntityLayoutReader;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.logging.ClusterEventLog;
+import org.uitto.internal.logging.GroupMdc;
+import org.uitto.internal.logging.RoleChangePublisher;
+import org.uitto.internal.settings.PekkoVersionCheck;
+import org.uitto.internal.settings.StartupCheck;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.node.ClusterClock;
+import org.uitto.node.internal.ArteryRemoting;
+import org.uitto.node.internal.Remoting;
+import org.uitto.pieces.LargeMessages;
+import org.uitto.pieces.MessageBatching;
+import org.uitto.reach.Lookout;
+import org.uitto.reach.Misaddressed;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.tls.Certificates;
+import org.uitto.tls.internal.operator.OperatorAccess;
+import org.uitto.tls.internal.operator.OperatorGateway;
+
+/** The environment of a node or client that has an actor system of its own. */
+public final class ActorSystemEnvironment implements NodeEnvironment {
+    private final ActorSystem<?> system;
+    private final UittoSettings settings;
+    private final Remoting remoting;
+    private final CriticalActorWatcher criticalActors;
+    private final PluginWatcher pluginWatcher;
+    private final ClusterEventLog clusterLog;
+    private final SecureRandom seeds = new SecureRandom();
+
+    /**
+     * Checks the configuration, and starts the actors that support remoting.
+     *
+     * @throws org.uitto.internal.settings.SettingException if the configuration is invalid
+     */
+    public ActorSystemEnvironment(ActorSystem<?> system) {
+        this.system = system;
+        PekkoVersionCheck.run(system);
+        this.settings = UittoSettings.of(system);
+        StartupCheck.run(system, settings);
+        InboundConnections.of(Adapter.toClassic(system));
+        this.criticalActors = new CriticalActorWatcher(system, settings.node().isPresent());
+        criticalActors.add(LargeMessages.get(system).hub());
+        if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {
+            criticalActors.add(system.systemActorOf(
+                    OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
+        }
+        this.remoting = new ArteryRemoting(system);
+        this.pluginWatcher = new PluginWatcher(system, criticalActors);
+        this.clusterLog = new ClusterEventLog(system, settings.raft().electionTimeoutMax());
+    }
+
+    @Override
+    public ActorSystem<?> system() {
+        return system;
+    }
+
+    @Override
+    public UittoSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public ClusterClock clock() {
+        return ClusterClock.get(system);
+    }
+
+    @Override
+    public RandomGenerator newRandom() {
+        return new SplittableRandom(seeds.nextLong());
+    }
+
+    @Override
+    public int nextIncarnation() {
+        return MessageBatching.get(system).nextIncarnation(criticalActors::add);
+    }
+
+    @Override
+    public Remoting remoting() {
+        return remoting;
+    }
+
+    @Override
+    public <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
+        return system.systemActorOf(behavior, name, props);
+    }
+
+    @Override
+    public org.apache.pekko.actor.ActorRef spawn(org.apache.pekko.actor.Props props, String name) {
+        return ((ExtendedActorSystem) Adapter.toClassic(system)).systemActorOf(props, name);
+    }
+
+    @Override
+    public ActorWatcher watcher() {
+        return criticalActors;
+    }
+
+    @Override
+    public Logger log() {
+        return system.log();
+    }
+
+    @Override
+    public Optional<Lookout> newReachabilityProbe(AdminClient admin) {
+        Lookout probe = new Lookout(
+                settings.members().systemName(),
+                system.dispatchers().lookup(DispatcherSelector.blocking()),
+                contact -> admin.groups(contact.toString(), Duration.ofSeconds(1))
+                        .thenApply(groups -> groups.stream().map(GroupId::value).toList()),
+                Certificates.of(Adapter.toClassic(system)));
+        criticalActors.add(Adapter.toTyped(spawn(Misaddressed.props(probe::found), Misaddressed.NAME)));
+        return Optional.of(probe);
+    }
+
+    @Override
+    public ReplicaInstrumentation instrument(GroupId group) {
+        NodeId self = settings.node().orElseThrow();
+        GroupMdc mdc = new GroupMdc(group, self);
+        return new ReplicaInstrumentation(
+                new RoleChangePublisher(group, self, clusterLog::onRoleChanged)
+                        .and(pluginWatcher)
+                        .and(clusterLog.observer(self)),
+                raft -> mdc.on(RaftInput.class, raft),
+                replica -> mdc.on(ReplicaInput.class, replica),
+                UnaryOperator.identity());
+    }
+
+    @Override
+    public CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
+        return ServiceLoader.load(EntityLayoutReader.class, EntityLayoutReader.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/"
+                        + EntityLayoutReader.class.getName() + ". Keep that file when you repackage Uitto."))
+                .read(system, entityType);
+    }
+}

@@ -1,0 +1,109 @@
+package org.uitto.internal.hosting;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.settings.SettingException;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.Member;
+import org.uitto.log.NodeId;
+import org.uitto.node.ArteryTransport;
+import org.uitto.node.Contact;
+
+/** Decides which nodes bootstrap a group, and where they look for an existing one first. Thread-safe. */
+final class GroupBootstrap {
+    private final NodeEnvironment environment;
+    private final ActorSystem<?> system;
+    private final UittoSettings settings;
+    private final AdminClient admin;
+    private final long startedAtNanos;
+
+    GroupBootstrap(NodeEnvironment environment, AdminClient admin) {
+        this.environment = environment;
+        this.system = environment.system();
+        this.settings = environment.settings();
+        this.admin = admin;
+        this.startedAtNanos = environment.nanoTime();
+    }
+
+    /**
+     * Returns the bootstrap configuration of the group of {@code actor}; unknown on a node that joins an existing
+     * group.
+     */
+    Configuration configuration(ReplicaDefinition actor) {
+        if (actor.addresses().isPresent()) {
+            return configuration(actor.addresses().get());
+        }
+        Map<NodeId, Member> bootstrap = new TreeMap<>();
+        settings.members().contacts().forEach((node, contact) -> {
+            if (actor.members().isEmpty() || actor.members().contains(node)) {
+                bootstrap.put(node, Member.at(contact.toString()));
+            }
+        });
+        if (!bootstrap.isEmpty() && !bootstrap.keySet().containsAll(actor.members())) {
+            throw SettingException.at(
+                    system.settings().config(),
+                    "uitto.members",
+                    "the initial members of " + actor.group() + " are " + actor.members() + ", but only "
+                            + bootstrap.keySet() + " of them are listed here. Add the others on every node.");
+        }
+        return bootstrap.isEmpty() ? Configuration.UNKNOWN : Configuration.of(bootstrap);
+    }
+
+    /** Only the nodes at these addresses bootstrap, so that a copy that was restored elsewhere never contacts them. */
+    private Configuration configuration(Map<String, String> addresses) {
+        Map<NodeId, Member> members = new TreeMap<>();
+        addresses.forEach((node, address) -> members.put(new NodeId(node), Member.at(address)));
+        Member own = members.get(settings.node().orElseThrow());
+        return own != null && own.isAt(settings.self().orElseThrow().toString())
+                ? Configuration.of(members)
+                : Configuration.UNKNOWN;
+    }
+
+    GroupAbsenceCheck absenceCheck(GroupId group, Configuration bootstrap, boolean isFromSplit) {
+        // The log of its parent shows that the group of a split is new.
+        boolean needsReplies = !isFromSplit && !settings.bootstrapDelay().isZero();
+        return new GroupAbsenceCheck(
+                admin,
+                group,
+                needsReplies ? nodesOutside(bootstrap) : List.of(),
+                settings.bootstrapDelay(),
+                environment::nanoTime);
+    }
+
+    /**
+     * Connecting is slow only right after this node has started. Later, a few heartbeat intervals are enough for a
+     * reply.
+     */
+    ArteryTransport.Discovery discovery(Configuration bootstrap, GroupAbsenceCheck absence) {
+        List<Contact> others = nodesOutside(bootstrap);
+
+        Duration shortest = settings.raft().electionTimeoutMin().dividedBy(others.isEmpty() ? 2 : 1);
+        boolean isAlone = bootstrap.members().size() == 1 && others.isEmpty();
+
+        return new ArteryTransport.Discovery(
+                others,
+                () -> {
+                    Duration left = settings.bootstrapDelay().minusNanos(environment.nanoTime() - startedAtNanos);
+                    return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
+                },
+                absence::unconfirmed);
+    }
+
+    private List<Contact> nodesOutside(Configuration bootstrap) {
+        Set<Contact> others = new LinkedHashSet<>(settings.members().contacts().values());
+        others.addAll(settings.contactPoints());
+        bootstrap
+                .members()
+                .keySet()
+                .forEach(node -> settings.members().contactOf(node).ifPresent(others::remove));
+        return List.copyOf(others);
+    }
+}

@@ -1,0 +1,282 @@
+package org.uitto.internal.hosting;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.logging.RoleChangePublisher;
+import org.uitto.internal.settings.PersistencePluginStarter;
+import org.uitto.internal.settings.SettingException;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.node.ArteryTransport;
+import org.uitto.node.GroupContacts;
+import org.uitto.node.GroupDirectory;
+import org.uitto.node.Members;
+import org.uitto.node.NodeHub;
+import org.uitto.node.NodeHub.HubSetup;
+import org.uitto.node.ReplicaAddress;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.divergence.ComparisonBudget;
+import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
+import org.uitto.replicated.internal.replica.Replica;
+import org.uitto.replicated.internal.replica.ReplicaSetup;
+import org.uitto.role.internal.AgreedProtocolVersion;
+import org.uitto.role.internal.EventHistoryLossCheck;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.role.internal.RaftSetup;
+import org.uitto.role.internal.RoleObserver;
+import org.uitto.role.internal.StartPermitter;
+import org.uitto.role.internal.StateMachineNotification;
+
+/** Assembles the replicas of a node, and owns the components that they share. Thread-safe. */
+final class ReplicaFactory {
+    private final NodeEnvironment environment;
+    private final ActorSystem<?> system;
+    private final UittoSettings settings;
+    private final NodeId self;
+    private final HostedGroups hosted;
+    private final ReplicaSupervisor supervisor;
+    private final EventSources events;
+    private final GroupBootstrap bootstraps;
+    private final Function<GroupId, KnownAddresses> contactsOf;
+    private final LocalReplicaRunner.Listener listener;
+    private final ActorRef<NodeHub.Message> hub;
+    private final ActorRef<StartPermitter.Message> startPermitter;
+    private final ComparisonBudget comparisons;
+    private final ClusterVersion clusterVersion;
+    private final Map<GroupId, GroupContacts> localContacts = new ConcurrentHashMap<>();
+    private final Set<GroupId> awaitingStartPermit = ConcurrentHashMap.newKeySet();
+    private boolean isDataPrepared;
+
+    ReplicaFactory(
+            NodeEnvironment environment,
+            AdminClient admin,
+            HostedGroups hosted,
+            ReplicaSupervisor supervisor,
+            EventSources events,
+            Function<GroupId, KnownAddresses> contactsOf,
+            LocalReplicaRunner.Listener listener) {
+        this.environment = environment;
+        this.system = environment.system();
+        this.settings = environment.settings();
+        this.self = settings.node().orElseThrow();
+        this.hosted = hosted;
+        this.supervisor = supervisor;
+        this.events = events;
+        this.bootstraps = new GroupBootstrap(environment, admin);
+        this.contactsOf = contactsOf;
+        this.listener = listener;
+        this.hub =
+                environment.watcher().add(environment.spawn(newHub(environment), Members.HUB, remotingProps(system)));
+        this.startPermitter = environment.spawnService(
+                StartPermitter.create(settings.raft().electionTimeoutMax().multipliedBy(4), environment::nanoTime),
+                "uitto-turns");
+        this.comparisons = new ComparisonBudget(
+                settings.comparisonInterval(), settings.raft().quiesceAfter(), environment::nanoTime);
+        this.clusterVersion = new ClusterVersion(
+                this::openVersionStore, () -> hosted.running().keySet(), awaitingStartPermit::contains);
+        environment.spawnService(
+                GroupDirectory.create(
+                        () -> hosted.listed().keySet(),
+                        () -> OptionalInt.of(clusterVersion.orElse(ProtocolVersion.PRESENT))),
+                Members.GROUPS);
+    }
+
+    private static Behavior<NodeHub.Message> newHub(NodeEnvironment environment) {
+        UittoSettings settings = environment.settings();
+        return NodeHub.create(
+                new HubSetup(
+                        settings.self().orElseThrow(),
+                        NodeHub.link(environment.remoting(), settings.members()),
+                        settings.raft().heartbeatInterval(),
+                        settings.raft().electionTimeoutMax(),
+                        environment::nanoTime,
+                        environment.newRandom(),
+                        settings.detectsCrashes()),
+                environment.clock());
+    }
+
+    /**
+     * Returns the remoting dispatcher. The hub carries the messages of all groups between nodes, so it must not queue
+     * behind the groups' work.
+     */
+    private static Props remotingProps(ActorSystem<?> system) {
+        return DispatcherSelector.fromConfig(
+                system.settings().config().getString("pekko.remote.artery.advanced.use-dispatcher"));
+    }
+
+    private IntConsumer openVersionStore(ClusterVersion owner) {
+        try {
+            prepareData();
+        } catch (SettingException e) {
+            // Without a journal there is no data. The start of a replica reports the setting.
+            owner.onNoRecord(Optional.empty());
+            return version -> {};
+        }
+
+        return ClusterVersionStore.start(
+                settings.node().orElseThrow(), owner, props -> environment.spawn(props, "uitto-version"));
+    }
+
+    synchronized void prepareData() {
+        if (!isDataPrepared) {
+            PersistencePluginStarter.prepare(system);
+            isDataPrepared = true;
+        }
+    }
+
+    /** Moves the Raft actor at {@code raft} ahead of those that no client waits for, if it has not started yet. */
+    void onClientWaiting(ActorPath raft) {
+        startPermitter.tell(new StartPermitter.ClientWaiting(raft));
+    }
+
+    /**
+     * Returns whether this node must query other nodes for the members of {@code group}, because it runs no replica or
+     * its replica is not a member. False while the replica awaits its start permit: membership is unknown then, and a
+     * query would move it ahead of groups that clients are waiting for.
+     */
+    boolean needsMemberRefresh(GroupId group) {
+        GroupContacts known = localContacts.get(group);
+        if (known == null || !hosted.running().containsKey(group)) {
+            return true;
+        }
+        return !awaitingStartPermit.contains(group)
+                && known.isLeftOut(settings.node().orElseThrow());
+    }
+
+    /** Returns the replica of {@code actor} for any incarnation number. */
+    IntFunction<Behavior<ReplicaInput>> replicaOf(ReplicaDefinition actor, ReplicatedBehavior<?, ?, ?> behavior) {
+        Configuration bootstrap = bootstraps.configuration(actor);
+        return number -> new Incarnation(actor.group(), number, bootstrap, behavior).replica();
+    }
+
+    /** Returns the member addresses or, on a node that has not joined yet, its own contact points. */
+    private List<String> memberAddresses(GroupId group, GroupContacts contacts) {
+        List<String> members = contacts.all();
+        return members.isEmpty() ? contactsOf.apply(group).all() : members;
+    }
+
+    /**
+     * Returns a sender for messages between replicas of {@code group}. It delivers only to addresses that name an exact
+     * incarnation.
+     */
+    private BiConsumer<String, ReplicaInput> toReplicasOf(GroupId group) {
+        RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf.apply(group), Optional.empty());
+        return (contact, message) -> ReplicaAddress.parse(contact)
+                .filter(ReplicaAddress::isExact)
+                .ifPresent(address -> replicas.at(contact).tell(message));
+    }
+
+    /** One start of a replica: the parts that it shares with its Raft actor. */
+    private final class Incarnation {
+        private final GroupId group;
+        private final ReplicaAddress own;
+        private final Configuration bootstrap;
+        private final ReplicatedBehavior<?, ?, ?> behavior;
+        private final GroupContacts contacts;
+        private final AgreedProtocolVersion version = new AgreedProtocolVersion();
+        private final RemovalObserver removal;
+        private final ReplicaInstrumentation instrumentation;
+
+        Incarnation(GroupId group, int number, Configuration bootstrap, ReplicatedBehavior<?, ?, ?> behavior) {
+            this.group = group;
+            this.own = new ReplicaAddress(settings.self().orElseThrow(), number);
+            this.bootstrap = bootstrap;
+            this.behavior = behavior;
+            this.contacts = new GroupContacts(settings.members(), bootstrap);
+            this.removal = new RemovalObserver(system, self, () -> supervisor.restart(group, number));
+            this.instrumentation = environment.instrument(group);
+        }
+
+        Behavior<ReplicaInput> replica() {
+            contacts.heardFrom(self, own.toString());
+            awaitingStartPermit.add(group);
+            localContacts.put(group, contacts);
+            version.whenAtLeast(
+                    ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
+            ReplicaSetup setup = new ReplicaSetup(
+                    self,
+                    settings.replica(),
+                    node -> contacts.addressOf(node).map(ReplicaAddress::toString),
+                    () -> memberAddresses(group, contacts),
+                    this::raft,
+                    DispatcherSelector.fromConfig(settings.raftDispatcher()),
+                    environment.clock()::millis,
+                    new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),
+                    events.retention(group, contacts::all),
+                    version,
+                    () -> contacts.isLeftOut(self),
+                    removal::isStateless);
+            return instrumentation
+                    .replica()
+                    .apply(Replica.create(
+                            setup,
+                            instrumentation.behavior().apply(behavior),
+                            () -> hosted.onSelfStop(group, own.start())));
+        }
+
+        private Behavior<RaftInput> raft(ActorRef<StateMachineNotification> stateMachine) {
+            boolean inheritsState = StateMachineDefinition.of(behavior).inheritsState();
+            Optional<EventHistoryLossCheck> history = events.historyCheck(group);
+            GroupAbsenceCheck absence = bootstraps.absenceCheck(group, bootstrap, inheritsState);
+            RaftSetup setup = new RaftSetup(
+                    group,
+                    self,
+                    own.toString(),
+                    bootstrap,
+                    settings.raft(),
+                    new ArteryTransport(
+                            system,
+                            environment.remoting(),
+                            settings.members(),
+                            group,
+                            contacts,
+                            hub,
+                            bootstraps.discovery(bootstrap, absence)),
+                    stateMachine,
+                    environment::nanoTime,
+                    environment.newRandom(),
+                    observer().and(history.isPresent() ? history.get() : RoleObserver.NONE),
+                    index -> history.map(check -> check.isCopied(index)).orElse(true),
+                    inheritsState,
+                    () -> Math.min(settings.initialVersion(), clusterVersion.orElse(absence.version())));
+            return instrumentation.raft().apply(Behaviors.setup(context -> {
+                hub.tell(new NodeHub.Hosted(group, context.getSelf()));
+                return setup.behaviorWithPermit(startPermitter, () -> awaitingStartPermit.remove(group));
+            }));
+        }
+
+        private RoleObserver observer() {
+            return instrumentation
+                    .observer()
+                    .and(new RoleChangePublisher(group, self, listener::onRoleChange))
+                    .and(listener.observer(group, self))
+                    .and(supervisor.observer(group, own.start()))
+                    .and(version)
+                    .and(clusterVersion.observer(group))
+                    .and(StateMachineDefinition.of(behavior).hostsEntities() ? removal : RoleObserver.NONE);
+        }
+    }
+}

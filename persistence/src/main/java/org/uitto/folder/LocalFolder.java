@@ -14,13 +14,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The folder operations that the journal and the snapshot store share, on a local POSIX file system. Thread-safe.
- *
- * <p>Each of the two keeps its own interface and its own kind of file. A journal segment is preallocated, and is read
- * and written at offsets, whereas a snapshot is written once and read sequentially. The journal's interface is also
- * public API.
- */
+/** The operations on a folder of a local POSIX file system that do not open its files. Thread-safe. */
 @InternalApi
 public abstract class LocalFolder implements Closeable {
     private final Path folder;

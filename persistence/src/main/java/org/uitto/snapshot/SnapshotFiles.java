@@ -3,12 +3,17 @@ package org.uitto.snapshot;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.uitto.folder.internal.IdentityFile;
+import org.uitto.journal.segment.DataFile;
+import org.uitto.journal.segment.Directory;
+import org.uitto.journal.segment.FileDirectory;
 
 /**
  * Stores snapshots in the files of one folder. A snapshot counts only after it has been written to a temporary file,
@@ -18,14 +23,22 @@ import java.util.function.Predicate;
  * <p>Thread-safe. All methods block. The caller must order the operations of one persistence id.
  */
 final class SnapshotFiles implements Closeable {
-    private final Folder folder;
+    private static final IdentityFile.Format IDENTITY = new IdentityFile.Format(
+            IdentityFile.Store.SNAPSHOTS,
+            SnapshotFormat.VERSION,
+            SnapshotRefusedException::new,
+            file -> new SnapshotDamagedException(
+                    file + " is corrupt: it is not a valid identity file. Nothing was changed."
+                            + " Restore it from a copy of the whole directory."));
+
+    private final Directory folder;
     private final StoreSettings settings;
     private final SnapshotFormat format;
     private final SnapshotIndex index;
     private final Consumer<String> warnings;
 
     private SnapshotFiles(
-            Folder folder,
+            Directory folder,
             StoreSettings settings,
             SnapshotFormat format,
             SnapshotIndex index,
@@ -37,6 +50,16 @@ final class SnapshotFiles implements Closeable {
         this.warnings = warnings;
     }
 
+    /** Returns the folder on the local disk that {@code setting} names, creating it if it is missing. */
+    static Directory folderAt(Path path, String setting) throws IOException {
+        return new FileDirectory(path, setting, "snapshot store", SnapshotRefusedException::new);
+    }
+
+    /** Reads the identity of the folder; empty at the first start. */
+    static Optional<IdentityFile> readIdentity(Directory folder) throws IOException {
+        return folder.readText(FileNames.IDENTITY).map(text -> IDENTITY.parse(folder.path(), text));
+    }
+
     /**
      * Locks the folder, checks its owner, and deletes the temporary files of an earlier process.
      *
@@ -44,7 +67,7 @@ final class SnapshotFiles implements Closeable {
      * @throws SnapshotRefusedException if the folder is in use, belongs to another owner or has a newer format
      * @throws SnapshotDamagedException if the identity file is corrupt or missing
      */
-    static SnapshotFiles open(Folder folder, StoreSettings settings, Consumer<String> warnings) throws IOException {
+    static SnapshotFiles open(Directory folder, StoreSettings settings, Consumer<String> warnings) throws IOException {
         folder.lock();
         boolean isOpen = false;
         try {
@@ -58,7 +81,7 @@ final class SnapshotFiles implements Closeable {
         }
     }
 
-    private static SnapshotFiles openLocked(Folder folder, StoreSettings settings, Consumer<String> warnings)
+    private static SnapshotFiles openLocked(Directory folder, StoreSettings settings, Consumer<String> warnings)
             throws IOException {
         SnapshotIndex index = new SnapshotIndex();
         List<String> leftovers = new ArrayList<>();
@@ -74,7 +97,7 @@ final class SnapshotFiles implements Closeable {
                                         + " restore its name."));
             }
         }
-        Optional<SnapshotStoreIdentityFile> found = SnapshotStoreIdentityFile.read(folder);
+        Optional<IdentityFile> found = readIdentity(folder);
         if (found.isEmpty() && !index.isEmpty()) {
             throw new SnapshotDamagedException(folder.path() + "/" + FileNames.IDENTITY
                     + " is missing, so the owner of the snapshots in the folder is unknown. Nothing was changed."
@@ -85,14 +108,13 @@ final class SnapshotFiles implements Closeable {
         }
         // What is found now must also be found after a loss of power.
         folder.force();
-        SnapshotStoreIdentityFile identity;
-        if (found.isPresent()) {
-            identity = found.get().claimedBy(folder, settings.owner());
-        } else {
-            identity = new SnapshotStoreIdentityFile(settings.newStoreId(), settings.owner());
-            identity.write(folder);
+        IdentityFile identity = found.isPresent()
+                ? found.get().claimedBy(folder.path(), settings.owner())
+                : new IdentityFile(IDENTITY, settings.newStoreId(), settings.owner());
+        if (!found.equals(Optional.of(identity))) {
+            folder.writeText(FileNames.IDENTITY, FileNames.WRITING, identity.text());
         }
-        return new SnapshotFiles(folder, settings, new SnapshotFormat(identity.storeId()), index, warnings);
+        return new SnapshotFiles(folder, settings, new SnapshotFormat(identity.id()), index, warnings);
     }
 
     /**
@@ -110,7 +132,7 @@ final class SnapshotFiles implements Closeable {
         try {
             requireFreeSpace(persistenceId, key, SnapshotFormat.sizeBytes(persistenceId, content));
             folder.checkHeld();
-            try (Folder.NewFile file = folder.create(temporary)) {
+            try (DataFile file = folder.create(temporary, 0)) {
                 format.write(file, persistenceId, key, content);
                 file.force();
             }
@@ -191,7 +213,7 @@ final class SnapshotFiles implements Closeable {
         for (SnapshotKey key : newestFirst) {
             String name = FileNames.snapshot(stem, key);
             String path = folder.path() + "/" + name;
-            try (Folder.StoredFile file = folder.open(name)) {
+            try (DataFile file = folder.openForReading(name)) {
                 return Optional.of(
                         search.withFound(path, new StoredSnapshot(key, format.read(file, persistenceId, key))));
             } catch (NoSuchFileException e) {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import org.uitto.journal.segment.DataFile;
 
 /**
  * The layout of a snapshot file. Big endian.
@@ -36,8 +37,6 @@ final class SnapshotFormat {
     private static final long MAGIC = 0x554954544F534E50L; // "UITTOSNP"
     private static final int PRELUDE_BYTES = 16;
     private static final int FIXED_BYTES = 76;
-    /** The JDK copies an array to a direct buffer of the same size, which each thread caches. */
-    private static final int CHUNK_BYTES = 128 << 10;
 
     private final UUID storeId;
 
@@ -55,7 +54,7 @@ final class SnapshotFormat {
     }
 
     /** Writes a whole snapshot to an empty file. */
-    void write(Folder.NewFile file, String persistenceId, SnapshotKey key, SnapshotContent content) throws IOException {
+    void write(DataFile file, String persistenceId, SnapshotKey key, SnapshotContent content) throws IOException {
         byte[] id = FileNames.chars(persistenceId);
         byte[] head = new byte[FIXED_BYTES];
         ByteBuffer fixed = ByteBuffer.wrap(head).putLong(MAGIC).putInt(VERSION);
@@ -65,13 +64,13 @@ final class SnapshotFormat {
         fixed.putInt(id.length).putInt(content.descriptor().length).putLong(content.body().length);
         fixed.putInt(crcOf(fixed));
         CRC32C crc = new CRC32C();
+        long offset = 0;
         for (byte[] part : new byte[][] {head, id, content.descriptor(), content.body()}) {
             crc.update(part);
-            for (int from = 0; from < part.length; from += CHUNK_BYTES) {
-                file.write(ByteBuffer.wrap(part, from, Math.min(CHUNK_BYTES, part.length - from)));
-            }
+            file.write(ByteBuffer.wrap(part), offset);
+            offset += part.length;
         }
-        file.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue()));
+        file.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue()), offset);
     }
 
     /** Returns the checksum of {@code bytes} up to its position. */
@@ -87,7 +86,7 @@ final class SnapshotFormat {
      * @throws CorruptFileException if it is not
      * @throws NewerFormatException if a later version of Uitto wrote the file
      */
-    SnapshotContent read(Folder.StoredFile file, String persistenceId, SnapshotKey key)
+    SnapshotContent read(DataFile file, String persistenceId, SnapshotKey key)
             throws CorruptFileException, NewerFormatException {
         try {
             return readAndVerify(file, persistenceId, key);
@@ -98,7 +97,7 @@ final class SnapshotFormat {
         }
     }
 
-    private SnapshotContent readAndVerify(Folder.StoredFile file, String persistenceId, SnapshotKey key)
+    private SnapshotContent readAndVerify(DataFile file, String persistenceId, SnapshotKey key)
             throws IOException, CorruptFileException, NewerFormatException {
         long size = file.sizeBytes();
         CRC32C crc = new CRC32C();
@@ -111,20 +110,20 @@ final class SnapshotFormat {
                 expectedSize == size,
                 "it is " + size + " bytes long and should be " + expectedSize
                         + (size < expectedSize ? ": it is truncated" : ": it has trailing bytes"));
-        byte[] id = readPart(file, idBytes, crc);
-        byte[] descriptor = readPart(file, descriptorBytes, crc);
-        byte[] body = readPart(file, Math.toIntExact(bodyBytes), crc);
-        int checksum =
-                ByteBuffer.wrap(readPart(file, Integer.BYTES, new CRC32C())).getInt();
+        byte[] id = readPart(file, FIXED_BYTES, idBytes, crc);
+        byte[] descriptor = readPart(file, (long) FIXED_BYTES + idBytes, descriptorBytes, crc);
+        byte[] body = readPart(file, size - Integer.BYTES - bodyBytes, Math.toIntExact(bodyBytes), crc);
+        int checksum = ByteBuffer.wrap(readPart(file, size - Integer.BYTES, Integer.BYTES, new CRC32C()))
+                .getInt();
         require(checksum == (int) crc.getValue(), "its checksum does not match");
         requireIdentity(fixed, id, persistenceId, key);
         return new SnapshotContent(descriptor, body);
     }
 
-    private static ByteBuffer readHeader(Folder.StoredFile file, long size, CRC32C crc)
+    private static ByteBuffer readHeader(DataFile file, long size, CRC32C crc)
             throws IOException, CorruptFileException, NewerFormatException {
         require(size >= PRELUDE_BYTES, "it is only " + size + " bytes long: it is truncated");
-        ByteBuffer prelude = ByteBuffer.wrap(readPart(file, PRELUDE_BYTES, crc));
+        ByteBuffer prelude = ByteBuffer.wrap(readPart(file, 0, PRELUDE_BYTES, crc));
         require(
                 prelude.getLong() == MAGIC && prelude.getInt() >= VERSION && crcOf(prelude) == prelude.getInt(),
                 "its first bytes are not those of a snapshot");
@@ -134,16 +133,15 @@ final class SnapshotFormat {
         }
         require(size >= FIXED_BYTES + Integer.BYTES, "it is only " + size + " bytes long: it is truncated");
         ByteBuffer fixed = ByteBuffer.allocate(FIXED_BYTES).put(prelude.rewind());
-        fixed.put(readPart(file, FIXED_BYTES - PRELUDE_BYTES, crc)).position(FIXED_BYTES - Integer.BYTES);
+        fixed.put(readPart(file, PRELUDE_BYTES, FIXED_BYTES - PRELUDE_BYTES, crc))
+                .position(FIXED_BYTES - Integer.BYTES);
         require(crcOf(fixed) == fixed.getInt(), "the checksum of its header does not match");
         return fixed;
     }
 
-    private static byte[] readPart(Folder.StoredFile file, int length, CRC32C crc) throws IOException {
+    private static byte[] readPart(DataFile file, long offset, int length, CRC32C crc) throws IOException {
         byte[] part = new byte[length];
-        for (int from = 0; from < length; from += CHUNK_BYTES) {
-            file.read(ByteBuffer.wrap(part, from, Math.min(CHUNK_BYTES, length - from)));
-        }
+        file.read(ByteBuffer.wrap(part), offset);
         crc.update(part);
         return part;
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.uitto.folder.FolderLock;
+import org.uitto.journal.segment.Directory;
 import org.uitto.owner.DataOwner;
 import org.uitto.owner.OwnedFolder;
 
@@ -68,9 +69,9 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
     }
 
     /** Returns the folder, creating it if it is missing. */
-    DiskFolder folder() throws IOException {
+    Directory folder() throws IOException {
         try {
-            return new DiskFolder(directory, plugin + ".directory");
+            return SnapshotFiles.folderAt(directory, plugin + ".directory");
         } catch (IOException e) {
             throw new IOException(
                     "`" + plugin + ".directory` is " + directory.toAbsolutePath()
@@ -83,14 +84,14 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
      * Locks the folder until the result is closed. Does nothing if this process already holds it for the same setting.
      */
     Closeable hold() throws IOException {
-        DiskFolder folder = folder();
+        Directory folder = folder();
         if (FolderLock.isTakenBy(directory, plugin + ".directory")) {
             return () -> {};
         }
         failIfOwnedBy(OwnedFolder.of(directory, owner).other());
         folder.lock();
         try {
-            SnapshotStoreIdentityFile.read(folder);
+            SnapshotFiles.readIdentity(folder);
             return folder;
         } catch (IOException | RuntimeException e) {
             folder.close();
@@ -100,7 +101,7 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
 
     /** Opens or creates the store. */
     SnapshotFiles open(Consumer<String> warnings) throws IOException {
-        DiskFolder disk = folder();
+        Directory disk = folder();
         OwnedFolder folder = OwnedFolder.of(directory, owner);
         failIfOwnedBy(folder.other());
         SnapshotFiles opened = SnapshotFiles.open(disk, store.ownedBy(folder.identity()), warnings);

@@ -1,7 +1,7 @@
 /**
  * A durable Pekko Persistence snapshot store on a local disk, usable with or without the rest of Uitto.
  * {@link org.uitto.snapshot.FileSnapshotStore} is the plugin, and {@code SnapshotFiles} is its storage engine, on top
- * of {@code Folder}.
+ * of {@code Directory}.
  * <h2>Files</h2>
  * <ul>
  * <li>{@code *.snapshot}: one snapshot each. {@code SnapshotFormat} documents the layout, and {@code FileNames} the

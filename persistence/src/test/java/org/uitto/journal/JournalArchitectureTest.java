@@ -33,7 +33,7 @@ final class JournalArchitectureTest {
                 .resideOutsideOfPackages(
                         "java..",
                         "org.uitto.journal.segment..",
-                        "org.uitto.folder",
+                        "org.uitto.folder..",
                         "org.uitto.damage",
                         "org.jspecify..",
                         "org.apache.pekko.annotation")

@@ -25,7 +25,9 @@ final class KilledSaver {
 
     static SnapshotFiles open(Path folder, List<String> warnings) throws IOException {
         return SnapshotFiles.open(
-                new DiskFolder(folder), new StoreSettings("killed", new UUID(7, 8), 0, true), warnings::add);
+                SnapshotFiles.folderAt(folder, "uitto.snapshot-store.directory"),
+                new StoreSettings("killed", new UUID(7, 8), 0, true),
+                warnings::add);
     }
 
     private static SnapshotContent state(int id, long sequenceNr) {

@@ -1,5 +1,7 @@
 package org.uitto.snapshot;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,13 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.uitto.journal.segment.DataFile;
+import org.uitto.journal.segment.Directory;
 
 /**
  * A simulated folder. A crash preserves fsynced data and an arbitrary part of the rest. Each change is a step, and a
  * fault can be injected at any step.
  */
-final class SimulatedFolder implements Folder {
+final class SimulatedFolder implements Directory {
     /** The unsynced changes that survive a crash. */
     enum Survivors {
         NOTHING,
@@ -167,21 +172,20 @@ final class SimulatedFolder implements Folder {
     }
 
     @Override
-    public NewFile create(String name) throws IOException {
+    public DataFile create(String name, long sizeBytes, BooleanSupplier hurry) throws IOException {
         step("create " + name);
         Content content = new Content();
         change(map -> map.put(name, content));
-        return new SimulatedNewFile(name, content);
+        return new SimulatedFile(name, content);
     }
 
     @Override
-    public StoredFile open(String name) throws IOException {
+    public DataFile open(String name) throws IOException {
         Content content = names.get(name);
         if (content == null) {
             throw new NoSuchFileException(name);
         }
-        ByteBuffer bytes = ByteBuffer.wrap(content.current.toByteArray());
-        return new SimulatedStoredFile(name, bytes);
+        return new SimulatedFile(name, content);
     }
 
     @Override
@@ -225,17 +229,37 @@ final class SimulatedFolder implements Folder {
         isLocked = false;
     }
 
-    private final class SimulatedNewFile implements NewFile {
+    /** A file that grows with each write: the store writes all bytes in order, so none are preallocated. */
+    private final class SimulatedFile implements DataFile {
         private final String name;
         private final Content content;
 
-        SimulatedNewFile(String name, Content content) {
+        SimulatedFile(String name, Content content) {
             this.name = name;
             this.content = content;
         }
 
         @Override
-        public void write(ByteBuffer source) throws IOException {
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return content.current.size();
+        }
+
+        @Override
+        public void read(ByteBuffer target, long offset) throws IOException {
+            if (offset + target.remaining() > sizeBytes()) {
+                throw new EOFException(name + " ends at " + sizeBytes());
+            }
+            target.put(content.current.toByteArray(), (int) offset, target.remaining());
+        }
+
+        @Override
+        public void write(ByteBuffer source, long offset) throws IOException {
+            assertEquals(sizeBytes(), offset, "the offset of a write");
             byte[] bytes = new byte[source.remaining()];
             source.get(bytes);
             if (steps + 1 == faultStep) {
@@ -249,26 +273,6 @@ final class SimulatedFolder implements Folder {
         public void force() throws IOException {
             step("force " + name);
             content.durableBytes = content.current.size();
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private record SimulatedStoredFile(String name, ByteBuffer bytes) implements StoredFile {
-        @Override
-        public long sizeBytes() {
-            return bytes.limit();
-        }
-
-        @Override
-        public void read(ByteBuffer target) throws IOException {
-            if (target.remaining() > bytes.remaining()) {
-                throw new EOFException(name + " ends at " + bytes.limit());
-            }
-            byte[] some = new byte[target.remaining()];
-            bytes.get(some);
-            target.put(some);
         }
 
         @Override

@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file of a {@link Directory}. Its length does not change while it is open. */
+/** An open file of a {@link Directory}. A journal's files have a fixed length; a snapshot starts empty and grows. */
 public interface DataFile extends Closeable {
     /** The name of the file within its directory. */
     String name();
@@ -20,7 +20,7 @@ public interface DataFile extends Closeable {
     void read(ByteBuffer target, long offset) throws IOException;
 
     /**
-     * Writes all of {@code source} at {@code offset}, within the length of the file. Durable only after {@link #force}.
+     * Writes all of {@code source} at {@code offset}, within the file or at its end. Durable only after {@link #force}.
      */
     void write(ByteBuffer source, long offset) throws IOException;
 

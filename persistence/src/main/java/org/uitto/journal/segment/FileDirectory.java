@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.folder.FolderLock;
 import org.uitto.folder.LocalFolder;
@@ -17,6 +18,9 @@ public final class FileDirectory extends LocalFolder implements Directory {
     static final String LOCK_FILE = FolderLock.FILE;
     /** New files are synced incrementally, so that the log's own fsync never queues behind a whole segment of zeros. */
     private static final int FORCE_EVERY_BYTES = 1 << 20;
+
+    private final String user;
+    private final Function<String, RuntimeException> refusal;
 
     /** Creates the folder and its parents if they are missing. */
     public FileDirectory(Path folder) throws IOException {
@@ -29,12 +33,27 @@ public final class FileDirectory extends LocalFolder implements Directory {
      * @param setting the setting that names the folder, for messages
      */
     public FileDirectory(Path folder, String setting) throws IOException {
+        this(folder, setting, "journal", JournalRefusedException::new);
+    }
+
+    /** Creates the folder of another plugin; see {@link #lockAs} for {@code user} and {@code refusal}. */
+    public FileDirectory(Path folder, String setting, String user, Function<String, RuntimeException> refusal)
+            throws IOException {
         super(folder, setting);
+        this.user = user;
+        this.refusal = refusal;
     }
 
     @Override
     public void lock() throws IOException {
-        lockAs("journal", JournalRefusedException::new);
+        lockAs(user, refusal);
+    }
+
+    @Override
+    public void checkHeld() throws IOException {
+        if (!isLockHeld()) {
+            throw new IOException("another process has taken the folder over: stop one of the two");
+        }
     }
 
     @Override
@@ -47,7 +66,9 @@ public final class FileDirectory extends LocalFolder implements Directory {
                 StandardOpenOption.WRITE);
         ChannelFile file = new ChannelFile(name, channel);
         try {
-            fill(file, sizeBytes, hurry);
+            if (sizeBytes > 0) {
+                fill(file, sizeBytes, hurry);
+            }
             return file;
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -78,6 +99,11 @@ public final class FileDirectory extends LocalFolder implements Directory {
     public DataFile open(String name) throws IOException {
         return new ChannelFile(
                 name, FileChannel.open(resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
+    }
+
+    @Override
+    public DataFile openForReading(String name) throws IOException {
+        return new ChannelFile(name, FileChannel.open(resolve(name), StandardOpenOption.READ));
     }
 
     record ChannelFile(String name, FileChannel channel) implements DataFile {

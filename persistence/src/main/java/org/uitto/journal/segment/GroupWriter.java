@@ -45,7 +45,7 @@ final class GroupWriter {
     GroupWriter(
             Directory directory, BackgroundTasks background, SegmentAllocator allocator, RecoveredJournal recovered) {
         this.directory = directory;
-        this.journalId = recovered.identity().journalId();
+        this.journalId = recovered.identity().id();
         this.background = background;
         this.allocator = allocator;
         this.checkpointFile = recovered.checkpointFile();

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
+import org.uitto.folder.internal.IdentityFile;
 import org.uitto.journal.segment.JournalDamagedException.Location;
 
 /**
@@ -11,6 +13,13 @@ import org.uitto.journal.segment.JournalDamagedException.Location;
  * file, whose presence shows that the rest is complete.
  */
 final class JournalInitializer {
+    private static final IdentityFile.Format IDENTITY = new IdentityFile.Format(
+            IdentityFile.Store.JOURNAL,
+            SegmentHeader.FORMAT_VERSION,
+            JournalRefusedException::new,
+            file -> new JournalDamagedException(
+                    new JournalDamagedException.Location(file, 0), "it is not a valid identity file"));
+
     private final Directory directory;
     private final StoreSettings settings;
 
@@ -19,22 +28,38 @@ final class JournalInitializer {
         this.settings = settings;
     }
 
+    /** Reads the identity of the directory; empty at the first start. */
+    static Optional<IdentityFile> readIdentity(Directory directory) throws IOException {
+        return directory.readText(FileNames.IDENTITY).map(text -> IDENTITY.parse(directory.path(), text));
+    }
+
+    /** Checks the owner of an existing journal, or creates a new one. */
+    IdentityFile claimOrCreate() throws IOException {
+        Optional<IdentityFile> found = readIdentity(directory);
+        IdentityFile identity =
+                found.isPresent() ? found.get().claimedBy(directory.path(), settings.owner()) : create();
+        if (!found.equals(Optional.of(identity))) {
+            directory.writeText(FileNames.IDENTITY, FileNames.PREPARING, identity.text());
+        }
+        return identity;
+    }
+
     /**
      * Creates the journal.
      *
      * @throws JournalDamagedException if the directory has events and lacks only the identity file
      */
-    JournalIdentityFile create() throws IOException {
+    private IdentityFile create() throws IOException {
         for (long number : FileNames.segmentNumbers(directory.list())) {
             checkEmpty(number);
         }
-        JournalIdentityFile identity = new JournalIdentityFile(settings.newJournalId(), settings.owner());
+        IdentityFile identity = new IdentityFile(IDENTITY, settings.newJournalId(), settings.owner());
         String name = FileNames.segment(1);
         SyncCheckpoint synced;
         try (DataFile file = directory.create(name + FileNames.PREPARING, settings.segmentSizeBytes())) {
             GroupBuffer group = new GroupBuffer(file::write);
             group.begin(1, 0, 0);
-            group.putHeader(new SegmentHeader(1, settings.segmentSizeBytes(), identity.journalId(), 0));
+            group.putHeader(new SegmentHeader(1, settings.segmentSizeBytes(), identity.id(), 0));
             group.beginRecord(RecordType.ROSTER, 0, 0);
             group.endRecord();
             synced = new SyncCheckpoint(1, group.end(), group.chain());
@@ -49,7 +74,6 @@ final class JournalInitializer {
             checkpointFile.force();
         }
         directory.force();
-        identity.write(directory);
         return identity;
     }
 

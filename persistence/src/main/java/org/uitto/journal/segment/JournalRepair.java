@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.uitto.folder.internal.IdentityFile;
 import org.uitto.journal.segment.JournalFinding.Range;
 import org.uitto.journal.segment.JournalFinding.Severity;
 
@@ -169,7 +170,7 @@ public final class JournalRepair implements Closeable {
     }
 
     private StoreSettings settings(UUID journalId) {
-        String owner = salvage.verifier.identity.map(JournalIdentityFile::owner).orElse("");
+        String owner = salvage.verifier.identity.map(IdentityFile::owner).orElse("");
         int size = salvage.verifier.segmentSizeBytes;
         boolean isValid = size >= StoreSettings.LEAST_SEGMENT_BYTES && size <= StoreSettings.MOST_SEGMENT_BYTES;
         return new StoreSettings(owner, journalId, isValid ? size : 64 << 20, 0);

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.uitto.folder.internal.IdentityFile;
 import org.uitto.journal.segment.JournalFinding.Range;
 import org.uitto.journal.segment.JournalFinding.Severity;
 
@@ -31,7 +32,7 @@ final class JournalVerifier {
     /** The first finding that makes it unknown whose events were lost, if any. */
     Optional<JournalFinding> unattributed = Optional.empty();
 
-    Optional<JournalIdentityFile> identity = Optional.empty();
+    Optional<IdentityFile> identity = Optional.empty();
     Optional<SyncCheckpoint> checkpoint = Optional.empty();
     private UUID journalId = new UUID(0, 0);
     private List<Long> numbers = List.of();
@@ -97,7 +98,7 @@ final class JournalVerifier {
 
     private void readIdentity() throws IOException {
         try {
-            identity = JournalIdentityFile.read(directory);
+            identity = JournalInitializer.readIdentity(directory);
         } catch (JournalDamagedException e) {
             report(Severity.DAMAGE, FileNames.IDENTITY, 0, "it is not a valid identity file");
         }
@@ -125,7 +126,7 @@ final class JournalVerifier {
     }
 
     private void readHeaders() throws IOException {
-        journalId = identity.map(JournalIdentityFile::journalId).orElse(journalId);
+        journalId = identity.map(IdentityFile::id).orElse(journalId);
         for (long number : numbers) {
             try (DataFile file = directory.open(FileNames.segment(number))) {
                 SegmentHeader.Parsed parsed = new SegmentHeader.Invalid();

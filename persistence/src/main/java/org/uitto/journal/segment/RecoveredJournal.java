@@ -3,6 +3,7 @@ package org.uitto.journal.segment;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.uitto.folder.internal.IdentityFile;
 
 /**
  * A journal after recovery, ready for writing.
@@ -16,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param spare the preallocated file for the segment after the active one, if any
  */
 record RecoveredJournal(
-        JournalIdentityFile identity,
+        IdentityFile identity,
         ConcurrentHashMap<String, EventStream> streams,
         TreeMap<Long, Segment> segments,
         Segment active,

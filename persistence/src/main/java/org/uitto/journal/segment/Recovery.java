@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.folder.internal.IdentityFile;
 import org.uitto.journal.segment.JournalDamagedException.Location;
 
 /**
@@ -49,10 +50,7 @@ final class Recovery {
                 FileNames.withNonAsciiDigits(names).entrySet()) {
             directory.rename(name.getKey(), name.getValue());
         }
-        Optional<JournalIdentityFile> found = JournalIdentityFile.read(directory);
-        JournalIdentityFile identity = found.isPresent()
-                ? found.get().claimedBy(directory, settings.owner())
-                : new JournalInitializer(directory, settings).create();
+        IdentityFile identity = new JournalInitializer(directory, settings).claimOrCreate();
         DataFile checkpointData = openCheckpoint();
         Optional<SyncCheckpoint> checkpoint = readCheckpoint(checkpointData);
         NavigableMap<Long, SegmentHeader.Valid> unread = new TreeMap<>();
@@ -195,7 +193,7 @@ final class Recovery {
     }
 
     /** Opens a segment and verifies that it belongs to this journal. */
-    private DataFile openSegment(long number, JournalIdentityFile identity) throws IOException {
+    private DataFile openSegment(long number, IdentityFile identity) throws IOException {
         DataFile file;
         try {
             file = directory.open(FileNames.segment(number));
@@ -208,11 +206,11 @@ final class Recovery {
             throw new JournalDamagedException(new Location(path(file), 0), "the header of the segment is corrupt");
         }
         SegmentHeader header = begun.header();
-        if (!header.journalId().equals(identity.journalId()) || header.number() != number) {
+        if (!header.journalId().equals(identity.id()) || header.number() != number) {
             throw new JournalDamagedException(
                     new Location(path(file), 0),
                     "it is segment " + header.number() + " of journal " + header.journalId() + ", not segment " + number
-                            + " of journal " + identity.journalId());
+                            + " of journal " + identity.id());
         }
         if (file.sizeBytes() != header.sizeBytes()) {
             throw new JournalDamagedException(
@@ -222,7 +220,7 @@ final class Recovery {
         return file;
     }
 
-    private void loadSealed(ActiveSegmentScan scan, SegmentHeader.Valid newest, JournalIdentityFile identity)
+    private void loadSealed(ActiveSegmentScan scan, SegmentHeader.Valid newest, IdentityFile identity)
             throws IOException {
         Segment before = null;
         for (Segment sealed : scan.roster()) {
@@ -262,10 +260,10 @@ final class Recovery {
         }
     }
 
-    private void load(DataFile file, Segment sealed, SegmentHeader.Valid begun, JournalIdentityFile identity)
+    private void load(DataFile file, Segment sealed, SegmentHeader.Valid begun, IdentityFile identity)
             throws IOException {
         if (SegmentIndex.readSummary(
-                directory, identity.journalId(), sealed, name -> streams.computeIfAbsent(name, EventStream::new))) {
+                directory, identity.id(), sealed, name -> streams.computeIfAbsent(name, EventStream::new))) {
             sealed.slices.forEach(slice -> slice.stream.adopt(slice));
             return;
         }
@@ -281,7 +279,7 @@ final class Recovery {
         scan.publish();
         background.add(
                 "write the index of segment " + sealed.number,
-                () -> SegmentIndex.write(directory, identity.journalId(), sealed));
+                () -> SegmentIndex.write(directory, identity.id(), sealed));
     }
 
     /** Deletes the files that, according to the records, are no longer part of the journal. */

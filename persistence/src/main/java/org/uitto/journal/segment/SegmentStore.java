@@ -87,7 +87,7 @@ public final class SegmentStore implements Closeable {
             List<String> names = directory.list();
             FileNames.failIfRepairInterrupted(directory, names);
             WriterConflictMarker.failIfMarked(directory, names);
-            JournalIdentityFile.read(directory);
+            JournalInitializer.readIdentity(directory);
         } catch (IOException | RuntimeException e) {
             directory.close();
             throw e;

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.uitto.folder.internal.IdentityFile;
 
 final class SegmentStoreTest {
     private final List<String> warnings = new ArrayList<>();
@@ -309,7 +310,8 @@ final class SegmentStoreTest {
         open().close();
         SegmentStore.open(disk, nameless, Runnable::run, warnings::add).close();
 
-        assertEquals("test/one", JournalIdentityFile.read(disk).orElseThrow().owner());
+        assertEquals(
+                "test/one", JournalInitializer.readIdentity(disk).orElseThrow().owner());
     }
 
     @Test
@@ -324,6 +326,10 @@ final class SegmentStoreTest {
         segment[11] = 1;
         byte[] identity = disk.get(FileNames.IDENTITY);
         identity["uitto-journal ".length()] = '2';
+        assertThrows(JournalDamagedException.class, this::open, "the checksum does not match");
+        IdentityFile.Format newer = new IdentityFile.Format(
+                IdentityFile.Store.JOURNAL, 2, IllegalStateException::new, IllegalStateException::new);
+        disk.writeText(FileNames.IDENTITY, FileNames.PREPARING, new IdentityFile(newer, new UUID(1, 2), "").text());
         refused = assertThrows(JournalRefusedException.class, this::open);
         assertTrue(refused.getMessage().contains("newer version"), refused.getMessage());
     }

@@ -21,23 +21,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.journal.segment.DataFile;
+import org.uitto.journal.segment.Directory;
 
 @SuppressWarnings("try") // Closing early is what is tested.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-final class DiskFolderTest {
+final class SnapshotFilesOnDiskTest {
     @TempDir
     Path folder = Path.of("");
 
+    private static Directory folderAt(Path path) throws IOException {
+        return SnapshotFiles.folderAt(path, "uitto.snapshot-store.directory");
+    }
+
     private SnapshotFiles open() throws IOException {
-        return SnapshotFiles.open(new DiskFolder(folder), StoreFixture.SETTINGS, warning -> {
+        return SnapshotFiles.open(folderAt(folder), StoreFixture.SETTINGS, warning -> {
             throw new AssertionError(warning);
         });
     }
 
     @Test
     void refusesASecondStoreOfThisProcessAndLeavesTheHoldersLockAlone() throws IOException {
-        try (DiskFolder first = new DiskFolder(folder);
-                DiskFolder second = new DiskFolder(folder.resolve("../" + folder.getFileName()))) {
+        try (Directory first = folderAt(folder);
+                Directory second = folderAt(folder.resolve("../" + folder.getFileName()))) {
             first.lock();
             SnapshotRefusedException refused = assertThrows(SnapshotRefusedException.class, second::lock);
             second.close();
@@ -78,12 +84,12 @@ final class DiskFolderTest {
 
     @Test
     void aFileThatIsRemovedWhileItIsReadIsReadToItsEnd() throws IOException {
-        try (DiskFolder disk = new DiskFolder(folder)) {
+        try (Directory disk = folderAt(folder)) {
             Files.writeString(folder.resolve("file"), "content");
-            try (Folder.StoredFile file = disk.open("file")) {
+            try (DataFile file = disk.openForReading("file")) {
                 disk.delete("file");
                 ByteBuffer bytes = ByteBuffer.allocate((int) file.sizeBytes());
-                file.read(bytes);
+                file.read(bytes, 0);
 
                 assertEquals(
                         "content", StandardCharsets.UTF_8.decode(bytes.flip()).toString());

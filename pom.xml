@@ -71,6 +71,7 @@
     <junit.version>5.14.4</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.4.0</awaitility.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <selenium.version>4.40.0</selenium.version>
 
     <errorprone.version>2.42.0</errorprone.version>

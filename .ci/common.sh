@@ -44,19 +44,10 @@ export NODE_PATH=$work/npm/node_modules
 status=0
 released_jars=()
 
-# Builds a released commit for the compatibility tests, which are skipped without it. Arguments: commit, system property.
-build_release() {
-  local folder=$work/$1
-  mkdir "$folder"
-  if ! git archive "$1" | tar -x -C "$folder"; then
-    echo "Commit $1 is not in this clone: git fetch --unshallow gets it."
-    return
-  fi
-  sed -i '/-Xplugin:ErrorProne/d' "$folder/pom.xml" # The release has passed these checks.
-  MAVEN_OPTS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1' mvn -B -q -f "$folder/pom.xml" package \
-    -Dmaven.test.skip -Dmaven.javadoc.skip -Dmaven.source.skip -Dspotless.check.skip ||
-    echo "Commit $1 cannot be built."
-  released_jars+=("-D$2=$folder/samples/target/uitto-samples.jar")
+# Builds the earlier releases if they are not cached, and sets released_jars to the options that name them.
+find_releases() {
+  .ci/releases > "$work/releases" || status=$?
+  mapfile -t released_jars < "$work/releases"
 }
 
 # Runs Maven. A failure does not stop the script; finish reports it.

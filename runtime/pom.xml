@@ -247,6 +247,8 @@
             <exclude>org/uitto/entity/BehaviorUnwrapper.java</exclude>
             <exclude>org/uitto/entity/EntityIdSource.java</exclude>
             <exclude>org/uitto/entity/EntityTypeInfo.java</exclude>
+            <exclude>org/uitto/entity/GroupLayout.java</exclude>
+            <exclude>org/uitto/entity/ImportedState.java</exclude>
             <exclude>org/uitto/entity/SimulatedEntityType.java</exclude>
             <exclude>org/uitto/events/CompactOffsets.java</exclude>
             <exclude>org/uitto/events/OffsetLengthCheck.java</exclude>

@@ -115,6 +115,25 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- Compares the API with that of the releases. -->
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Its version would replace that of the servers in the runnable jar. -->
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.glassfish.jaxb</groupId>
+          <artifactId>jaxb-runtime</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <!-- Clients of Redis. -->
     <dependency>
       <groupId>redis.clients</groupId>

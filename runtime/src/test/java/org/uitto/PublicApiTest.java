@@ -12,13 +12,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -28,82 +27,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.apache.pekko.annotation.InternalApi;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.damage.DamagedSnapshot;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
 /**
- * Checks the public API: the entry points and all types that are reachable from their public signatures. No part of it
- * may be removed, and it must not expose an engine type.
- *
- * <p>Run with {@code -Duitto.write-docs=true} to regenerate the list after additions to the API.
+ * Checks the public API: the types in the Javadoc and all types that are reachable from their public signatures.
+ * {@code ReleasedApiTest} in the samples compares it with the releases.
  */
 class PublicApiTest {
-    private static final Path API_LIST = Path.of("src/test/resources/org/uitto/users-side.txt");
-
-    /** The entry points of the public API. A name that ends with a dot is a package, without its internal types. */
-    private static final List<String> ENTRY_POINTS = List.of(
-            "org.uitto.Raft",
-            "org.uitto.ReplicatedActor",
-            "org.uitto.InvalidSettings",
-            "org.uitto.RoleChanged",
-            "org.uitto.replicated.ReplicatedBehavior",
-            "org.uitto.replicated.EventSourcedBehaviorWithEnforcedReplies",
-            "org.uitto.replicated.state.",
-            "org.uitto.replicated.ReplicatedFlow",
-            "org.uitto.replicated.ReplicationException",
-            "org.uitto.replicated.ReplicaSignal",
-            "org.uitto.replicated.Rehearsal",
-            "org.uitto.replicated.Immutable",
-            "org.uitto.replicated.LineageAware",
-            "org.uitto.replicated.MemoryLimitAware",
-            "org.uitto.replicated.MemoryLimitExempt",
-            "org.uitto.backup.BackupChain",
-            "org.uitto.backup.Restore",
-            "org.uitto.backup.UnusableBackupException",
-            "org.uitto.entity.",
-            "org.uitto.entity.ImportedState",
-            "org.uitto.events.",
-            "org.uitto.projection.",
-            "org.uitto.query.ReplicatedOffset",
-            "org.uitto.query.javadsl.",
-            "org.uitto.query.scaladsl.",
-            "org.uitto.journal.query.javadsl.",
-            "org.uitto.journal.query.scaladsl.",
-            "org.uitto.daemon.",
-            "org.uitto.scaladsl.",
-            "org.uitto.testkit.persistence.",
-            "org.uitto.health.",
-            "org.uitto.lease.Leases",
-            "org.uitto.lease.ReplicatedLease",
-            "org.uitto.metrics.UittoMetrics",
-            "org.uitto.tracing.UittoTracing",
-            "org.uitto.testkit.ReleasedValues",
-            "org.uitto.testkit.ReplicatedBehaviorTestKit",
-            "org.uitto.testkit.ReplicatedTestKit",
-            "org.uitto.testkit.Models",
-            "org.uitto.testkit.TestKitFailure",
-            "org.uitto.embedded.EmbeddedStores",
-            "org.uitto.kryo.Formerly",
-            "org.uitto.kryo.Removed",
-            "org.uitto.kryo.KryoSerializable",
-            "org.uitto.kryo.KryoRegistrar",
-            "org.uitto.kryo.KryoSerializationException",
-            "org.uitto.kryo.UnreadableBytesException",
-            "org.uitto.kryo.UnregisteredClassException",
-            "org.uitto.kryo.UnwritableObjectException",
-            "org.uitto.journal.segment.JournalDamagedException",
-            "org.uitto.journal.segment.JournalException",
-            "org.uitto.journal.segment.JournalFullException",
-            "org.uitto.journal.segment.JournalLatchedException",
-            "org.uitto.journal.segment.JournalRefusedException",
-            "org.uitto.journal.segment.RecordTooLargeException",
-            "org.uitto.journal.segment.SequenceConflictException",
-            "org.uitto.journal.segment.JournalInspection",
-            "org.uitto.journal.segment.JournalRepair",
-            "org.uitto.loop.EventLoopExecutor",
-            "org.uitto.tls.NodeKeys");
 
     private static final List<String> ENGINE_PACKAGES = List.of(
             "org.uitto.core.",
@@ -117,22 +51,25 @@ class PublicApiTest {
     private static final JavaClasses ALL_CLASSES =
             new ClassFileImporter().withImportOption(new DoNotIncludeTests()).importPackages("org.uitto");
 
-    private static final Set<JavaClass> API_TYPES = reachableTypes();
+    private static final Set<String> DOCUMENTED_TYPES = new TreeSet<>();
+    private static final Set<JavaClass> API_TYPES = new TreeSet<>(Comparator.comparing(JavaClass::getName));
 
-    private static Set<JavaClass> reachableTypes() {
-        Set<JavaClass> reached = new TreeSet<>((one, other) -> one.getName().compareTo(other.getName()));
+    @BeforeAll
+    static void findApiTypes() throws Exception {
+        DOCUMENTED_TYPES.addAll(documentedTypes("persistence"));
+        DOCUMENTED_TYPES.addAll(documentedTypes("runtime"));
         Deque<JavaClass> next = new ArrayDeque<>();
         ALL_CLASSES.stream()
                 .filter(type -> isVisible(type.getModifiers())
-                        && ENTRY_POINTS.stream().anyMatch(entryPoint -> matchesEntryPoint(entryPoint, type)))
+                        && !isInternal(type)
+                        && DOCUMENTED_TYPES.contains(type.getName().replaceFirst("\\$.*", "")))
                 .forEach(next::add);
         while (!next.isEmpty()) {
             JavaClass type = next.remove();
-            if (type.getPackageName().startsWith("org.uitto") && reached.add(type)) {
+            if (type.getPackageName().startsWith("org.uitto") && API_TYPES.add(type)) {
                 next.addAll(referencedTypes(type));
             }
         }
-        return reached;
     }
 
     /** Returns the public types that the {@code pom.xml} of {@code module} includes in its Javadoc. */
@@ -159,12 +96,6 @@ class PublicApiTest {
                 .mapToObj(i -> FileSystems.getDefault()
                         .getPathMatcher("glob:" + elements.item(i).getTextContent()))
                 .toList();
-    }
-
-    private static boolean matchesEntryPoint(String entryPoint, JavaClass type) {
-        return entryPoint.endsWith(".")
-                ? type.getName().startsWith(entryPoint) && !isInternal(type)
-                : type.getName().equals(entryPoint);
     }
 
     private static boolean isInternal(JavaClass type) {
@@ -203,33 +134,6 @@ class PublicApiTest {
                         && !member.isAnnotatedWith(InternalApi.class));
     }
 
-    private static Set<String> signatures(Collection<JavaClass> types) {
-        Set<String> signatures = new TreeSet<>();
-        for (JavaClass type : types) {
-            signatures.add(type.getName());
-            type.getMembers().stream()
-                    .filter(member -> isVisible(member.getModifiers())
-                            && !member.getModifiers().contains(JavaModifier.SYNTHETIC)
-                            && !member.isAnnotatedWith(InternalApi.class))
-                    .forEach(member -> signatures.add(member.getFullName() + " "
-                            + (member instanceof JavaCodeUnit unit
-                                    ? unit.getRawReturnType().getName()
-                                    : "")));
-        }
-        return signatures.stream().map(String::strip).collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    @Test
-    void nothingIsRemovedFromThePublicApi() throws IOException {
-        Set<String> present = signatures(API_TYPES);
-        if (Boolean.getBoolean("uitto.write-docs")) {
-            Files.writeString(API_LIST, String.join("\n", present) + "\n", StandardCharsets.UTF_8);
-        }
-        Set<String> removed = new TreeSet<>(Files.readAllLines(API_LIST, StandardCharsets.UTF_8));
-        removed.removeAll(present);
-        assertEquals(Set.of(), removed, "these were removed from the public API: restore and deprecate them");
-    }
-
     @Test
     void thePublicApiExposesNoEngineType() {
         assertEquals(
@@ -261,21 +165,18 @@ class PublicApiTest {
                 .sorted()
                 .toList();
 
-        assertEquals(List.of(), unmarked, "move these to an internal package, or annotate them with @InternalApi");
+        assertEquals(List.of(), unmarked, "move these to an internal package, or add them to the Javadoc in pom.xml");
     }
 
     @Test
-    void theJavadocCoversExactlyThePublicApi() throws Exception {
-        Set<String> documentedTypes = documentedTypes("persistence");
-        documentedTypes.addAll(documentedTypes("runtime"));
-
+    void theJavadocCoversExactlyThePublicApi() {
         Set<String> missing = API_TYPES.stream()
                 .filter(JavaClass::isTopLevelClass)
                 .map(JavaClass::getName)
                 .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> surplus = new TreeSet<>(documentedTypes);
+        Set<String> surplus = new TreeSet<>(DOCUMENTED_TYPES);
         surplus.removeAll(missing);
-        missing.removeAll(documentedTypes);
+        missing.removeAll(DOCUMENTED_TYPES);
 
         assertEquals(
                 List.of(Set.of(), Set.of()),

@@ -94,6 +94,15 @@ public final class SimulatedEntityType<Command> {
         return router.host();
     }
 
+    /** Like {@link EntityRef#ask}. */
+    public <T> CompletionStage<T> ask(String entityId, Function<ActorRef<T>, Command> command, Duration timeout) {
+        return CompletionStageConverter.direct(AskPattern.<EntityCommand<Command>, T>ask(
+                ref(),
+                replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
+                timeout,
+                router.node().system().scheduler()));
+    }
+
     /** Like {@link EntityRef#read}. */
     public <T> CompletionStage<T> read(
             String entityId, Consistency consistency, Function<ActorRef<T>, Command> command, Duration timeout) {

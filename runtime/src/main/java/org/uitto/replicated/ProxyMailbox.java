@@ -15,6 +15,9 @@ import scala.Option;
  */
 @Deprecated
 public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
+    /** The path of the mailbox's settings. */
+    public static final String CONFIG = "uitto.proxy.mailbox";
+
     private final MailboxType delegate;
 
     /** Called by Pekko to create the mailbox type. */

@@ -2,6 +2,7 @@ package org.uitto.samples;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /** The runnable jars of released versions, for tests of two versions. A test is skipped, with instructions, if its jar is not given. */
@@ -24,13 +25,13 @@ public final class ReleasedJar {
     }
 
     private static String path(String property, String commit) {
-        Path jar = Path.of(System.getProperty(property, "")).toAbsolutePath();
-        Assumptions.assumeTrue(
-                Files.isRegularFile(jar),
-                "Name the runnable jar of commit " + commit + ": -D" + property + "=FILE. To make it:"
-                        + " git worktree add /tmp/released " + commit
-                        + " && mvn -f /tmp/released/pom.xml -Dmaven.test.skip -Dmaven.javadoc.skip package; it is"
-                        + " /tmp/released/samples/target/uitto-samples.jar.");
+        String value = System.getProperty(property, "");
+        Assumptions.assumeFalse(
+                value.isEmpty(),
+                "Needs the runnable jar of commit " + commit + ": -D" + property + "=FILE."
+                        + " Add $(.ci/releases) to the Maven command, which builds the jars and prints these options.");
+        Path jar = Path.of(value).toAbsolutePath();
+        Assertions.assertTrue(Files.isRegularFile(jar), "-D" + property + " names " + jar + ", which is not a file");
         return jar.toString();
     }
 }

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -256,6 +257,9 @@ class WireLayoutTest {
         check.golden(first, LIST_GROUPS, "00" + ref);
         check.golden(next, LIST_GROUPS, "01" + "67726f75f0" + ref);
         check.golden(groups, GROUPS, "02" + "67726f75f0" + "82" + "62" + "01");
+        check.golden(new Groups(List.of(), false), GROUPS, "00" + "00");
+        check.golden(new Groups(List.of(), false, OptionalInt.of(0)), GROUPS, "00" + "02");
+        check.golden(new Groups(List.of(), false, OptionalInt.of(4)), GROUPS, "00" + "06");
         check.truncations(next);
         check.mutations(next, LIST_GROUPS);
         check.truncations(groups);

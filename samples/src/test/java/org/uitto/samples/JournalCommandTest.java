@@ -76,7 +76,16 @@ class JournalCommandTest {
     }
 
     private static JsonNode firstEvent(Path journal) throws IOException {
-        CommandRun dump = CommandRun.of("journal", "dump", journal.toString(), "--from", "1", "--to", "3");
+        CommandRun dump = CommandRun.of(
+                "journal",
+                "dump",
+                journal.toString(),
+                "--persistence-id",
+                "uitto/counter/a",
+                "--from",
+                "1",
+                "--to",
+                "3");
         assertEquals(0, dump.exitCode(), dump.err());
         List<JsonNode> records = new ArrayList<>();
         for (String line : dump.out().lines().toList()) {
@@ -168,7 +177,8 @@ class JournalCommandTest {
         assertArrayEquals(before, Files.readAllBytes(old.resolve("0000000000000001.segment")));
         assertEquals(1, CommandRun.of("journal", "verify", journal.toString()).exitCode());
 
-        CommandRun dump = CommandRun.of("journal", "dump", journal.toString(), "--from", "1", "--to", "2");
+        CommandRun dump = CommandRun.of(
+                "journal", "dump", journal.toString(), "--persistence-id", persistenceId, "--from", "1", "--to", "2");
         assertEquals(1, dump.out().lines().count(), dump.err());
 
         CommandRun discarded = CommandRun.of("journal", "repair", journal.toString(), "--discard", persistenceId);

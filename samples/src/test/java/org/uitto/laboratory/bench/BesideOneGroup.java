@@ -25,7 +25,7 @@ final class BesideOneGroup {
         }
 
         long run(GroupsBench bench, int turns) throws Exception {
-            return bench.perSecond(0, groups, inFlight, TURN.multipliedBy(turns));
+            return bench.perSecond(groups, inFlight, TURN.multipliedBy(turns));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,7 +249,9 @@ class PageBlocksTest {
         try {
             Path segment = checkout.file("data/a/journal/0000000000000001.segment");
             byte[] bytes = Files.readAllBytes(segment);
-            bytes[155] ^= 1;
+            String log = "uitto/counter/a";
+            int idEnd = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(log) + log.length();
+            bytes[idEnd + 20] ^= 1; // In the first event of the log.
             Files.write(segment, bytes);
         } catch (IOException e) {
             throw new IllegalStateException(e);

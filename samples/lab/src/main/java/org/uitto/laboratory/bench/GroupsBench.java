@@ -138,16 +138,10 @@ final class GroupsBench implements AutoCloseable {
      * Returns the total write throughput of {@code active} groups, used round-robin, with {@code inFlight} writes in
      * flight overall.
      */
-    private long perSecond(int active, int inFlight, Duration duration)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        return perSecond(0, active, inFlight, duration);
-    }
-
-    /** Like {@link #perSecond(int, int, Duration)}, for the groups from {@code first} on. */
-    long perSecond(int first, int active, int inFlight, Duration duration)
+    long perSecond(int active, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
         byte[] payload = new byte[PAYLOAD_BYTES];
-        List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(first, first + active)
+        List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(0, active)
                 .mapToObj(i -> Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME + "-" + i))
                 .toList();
         AtomicInteger next = new AtomicInteger();

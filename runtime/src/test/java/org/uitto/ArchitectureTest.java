@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.uitto.log.Lineage;
+import org.uitto.log.store.NotedNumber;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
@@ -238,6 +239,38 @@ class ArchitectureTest {
                             HeapMonitor.class,
                             SlicesMovedException.class,
                             CommandTracer.class))));
+
+    /** Apart from the serializers, only the classes that name a proxy or send to a possibly older peer know the old forms. */
+    @ArchTest
+    static final ArchRule COMPATIBILITY_STAYS_AT_THE_EDGE = noClasses()
+            .that()
+            .resideOutsideOfPackages("..internal.compatibility", "..internal.serialization", "org.uitto.testkit..")
+            .and()
+            .haveNameNotMatching(".*\\.(Proxies|AdminClient|LeaderNotifier|EventAndReplySizeLimits|GroupMemoryLimit)")
+            .should()
+            .dependOnClassesThat(resideInAPackage("..internal.compatibility"));
+
+    /** The envelope of Raft messages is in a lower layer. Its padding only announces the field with the sender's version. */
+    @ArchTest
+    static final ArchRule ONLY_OLD_FORMATS_USE_VARINT_PADDING = noClasses()
+            .that()
+            .resideOutsideOfPackage("..internal.compatibility")
+            .and()
+            .doNotHaveSimpleName("EnvelopeCodec")
+            .should()
+            .dependOnClassesThat(belongToAnyOf(NotedNumber.class));
+
+    @ArchTest
+    static final ArchRule MESSAGES_ARE_NOT_RECOGNIZED_BY_TEXT = noClasses()
+            .that()
+            .resideInAnyPackage(
+                    "..replicated.internal.(protocol|serialization|proxy|replica|session|memory)", "org.uitto.role..")
+            .should()
+            .callMethod(String.class, "startsWith", String.class)
+            .orShould()
+            .callMethod(String.class, "contains", CharSequence.class)
+            .orShould()
+            .dependOnClassesThat(resideInAPackage("java.util.regex"));
 
     @ArchTest
     static final ArchRule NO_CATCH_ALL_PACKAGES =

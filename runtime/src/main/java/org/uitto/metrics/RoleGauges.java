@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.role.internal.GroupNameConflictTracker;
 
 /** Gauges that summarize a node's roles and health over all of its groups. Updated by one thread; readable by any. */
 final class RoleGauges {
@@ -96,10 +95,7 @@ final class RoleGauges {
             decrement(before);
         }
         setContains(unhealthy, group, status.trouble().isPresent());
-        setContains(
-                conflicting,
-                group,
-                status.trouble().filter(GroupNameConflictTracker::isConflict).isPresent());
+        setContains(conflicting, group, status.nameConflict());
         setContains(
                 missingVoters,
                 group,

@@ -14,7 +14,6 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.role.internal.GroupNameConflictTracker;
 
 /** Determines from the replicas' status replies whether and how a group can be recovered. Has no side effects. */
 final class RecoveryAnalysis {
@@ -62,12 +61,8 @@ final class RecoveryAnalysis {
                 .filter(reply -> members.get().isMember(reply.node()))
                 .toList();
         this.lost = new TreeSet<>(lost);
-        this.conflicting = replies.stream()
-                .filter(reply -> reply.status()
-                        .trouble()
-                        .filter(GroupNameConflictTracker::isConflict)
-                        .isPresent())
-                .findFirst();
+        this.conflicting =
+                replies.stream().filter(reply -> reply.status().nameConflict()).findFirst();
     }
 
     /**

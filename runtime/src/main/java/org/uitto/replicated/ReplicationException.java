@@ -114,4 +114,21 @@ public abstract sealed class ReplicationException extends RuntimeException {
             super(message);
         }
     }
+
+    /**
+     * The command or read went to a group from which a split has moved its entity. It had no effect. {@code ClusterSharding}
+     * retries at the new group by itself.
+     */
+    public static final class SlicesMoved extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        /**
+         * Creates the exception.
+         *
+         * @param message the group and the slices that it still has
+         */
+        public SlicesMoved(String message) {
+            super(message);
+        }
+    }
 }

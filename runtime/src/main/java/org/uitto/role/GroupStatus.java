@@ -27,6 +27,7 @@ import org.uitto.log.ProtocolVersion;
  * @param trouble an error message for the operator: why the replica does not participate, or what else is wrong with it
  * @param version the protocol version that the node supports; the version that the group has agreed on is in
  *     {@code configuration}
+ * @param nameConflict whether {@code trouble} reports that another group with the same name is running
  */
 public record GroupStatus(
         GroupId group,
@@ -44,7 +45,8 @@ public record GroupStatus(
         Optional<NodeId> transferTarget,
         boolean quiescent,
         Optional<String> trouble,
-        int version)
+        int version,
+        boolean nameConflict)
         implements NoSerializationVerificationNeeded {
     /**
      * The role of a node in a group. {@code NEWCOMER} is a node that is bootstrapping or rejoining and does not vote
@@ -75,6 +77,44 @@ public record GroupStatus(
 
     public GroupStatus {
         peers = List.copyOf(peers);
+    }
+
+    /** Creates a status without a name conflict. */
+    public GroupStatus(
+            GroupId group,
+            NodeId node,
+            long incarnation,
+            Role role,
+            long term,
+            Optional<NodeId> votedFor,
+            Optional<NodeId> leader,
+            LogStatus log,
+            DiskStatus disk,
+            Configuration configuration,
+            long configurationIndex,
+            List<PeerStatus> peers,
+            Optional<NodeId> transferTarget,
+            boolean quiescent,
+            Optional<String> trouble,
+            int version) {
+        this(
+                group,
+                node,
+                incarnation,
+                role,
+                term,
+                votedFor,
+                leader,
+                log,
+                disk,
+                configuration,
+                configurationIndex,
+                peers,
+                transferTarget,
+                quiescent,
+                trouble,
+                version,
+                false);
     }
 
     /** Creates the status of a node of release 0.1. */
@@ -125,6 +165,11 @@ public record GroupStatus(
 
     /** Returns a copy with an error message, for a replica that participates despite the error. */
     public GroupStatus withTrouble(String words) {
+        return withTrouble(words, false);
+    }
+
+    /** Returns a copy with an error message, which may report a {@linkplain #nameConflict name conflict}. */
+    public GroupStatus withTrouble(String words, boolean isNameConflict) {
         return new GroupStatus(
                 group,
                 node,
@@ -141,7 +186,8 @@ public record GroupStatus(
                 transferTarget,
                 quiescent,
                 Optional.of(words),
-                version);
+                version,
+                isNameConflict);
     }
 
     /** Returns a copy with all durations set to 0, so that two statuses differ only if something has happened. */
@@ -162,6 +208,7 @@ public record GroupStatus(
                 transferTarget,
                 quiescent,
                 trouble,
-                version);
+                version,
+                nameConflict);
     }
 }

@@ -153,11 +153,12 @@ class RecoveryAnalysisTest {
     @Test
     void aNodeOfAnotherGroupDoesNotCompleteAMajority() {
         String conflict = "another group of this name is running on node a";
+        Reply third = reply("c", Role.CANDIDATE, 90);
         RecoveryAnalysis analysis = analysis(
                 nodes("d", "e"),
                 reply("a", Role.CANDIDATE, 7),
                 reply("b", Role.CANDIDATE, 7),
-                reply("c", Role.CANDIDATE, 90, FIVE, conflict));
+                new Reply(third.contact(), third.status().withTrouble(conflict, true)));
 
         assertEquals(Optional.of("Node c reports that " + conflict), analysis.problem());
         assertFalse(analysis.hasQuorum());

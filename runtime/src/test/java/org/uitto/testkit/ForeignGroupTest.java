@@ -12,7 +12,6 @@ import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.role.internal.GroupNameConflictTracker;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /**
@@ -40,11 +39,7 @@ class ForeignGroupTest extends MovingGroup {
     }
 
     private boolean reportsConflict(NodeId node) {
-        return status(node)
-                .group()
-                .trouble()
-                .filter(GroupNameConflictTracker::isConflict)
-                .isPresent();
+        return status(node).group().nameConflict();
     }
 
     private void assertNewGroupIsIntact() {

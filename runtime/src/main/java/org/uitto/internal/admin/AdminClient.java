@@ -27,8 +27,10 @@ import org.uitto.node.GroupDirectory.ListGroups;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.node.internal.Remoting;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
+import org.uitto.replicated.internal.protocol.TaggedStatus;
 import org.uitto.tls.internal.operator.OperatorLogins;
 
 /**
@@ -96,7 +98,16 @@ public final class AdminClient {
 
     /** Requests the status of the replica of {@code group} at {@code contact}. */
     public CompletionStage<ReplicaStatus> status(GroupId group, String contact, boolean withDigest, Duration timeout) {
-        return ask(group, contact, ReplicaStatus.class, replyTo -> new GetReplicaStatus(replyTo, withDigest), timeout);
+        return ask(group, contact, ReplicaStatus.class, replyTo -> new GetReplicaStatus(replyTo, withDigest), timeout)
+                .thenCompose(status -> OlderPeers.shouldRequestFields(status)
+                        ? taggedStatus(group, contact, withDigest, timeout).exceptionally(failure -> status)
+                        : CompletableFuture.completedFuture(status));
+    }
+
+    private CompletionStage<ReplicaStatus> taggedStatus(
+            GroupId group, String contact, boolean withDigest, Duration timeout) {
+        return ask(group, contact, TaggedStatus.class, replyTo -> GetReplicaStatus.tagged(replyTo, withDigest), timeout)
+                .thenApply(TaggedStatus::status);
     }
 
     /** Parses an address of the form {@code host:port}. */

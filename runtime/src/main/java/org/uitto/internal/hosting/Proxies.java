@@ -12,7 +12,7 @@ import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.reach.Lookout;
-import org.uitto.replicated.internal.protocol.ProxyAddress;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.proxy.Proxy;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
@@ -73,7 +73,7 @@ public final class Proxies {
         int incarnation = environment.nextIncarnation();
         ActorRef<Object> proxy = environment.spawn(
                 Proxy.create(setup),
-                ProxyMailbox.PROXY + group + "~" + incarnation + ProxyAddress.READS_LINEAGE,
+                ProxyMailbox.PROXY + group + "~" + incarnation + OlderPeers.NAME_SUFFIX,
                 DispatcherSelector.fromConfig(settings.replicaDispatcher()).withMailboxFromConfig(ProxyMailbox.CONFIG));
         environment.watcher().whenTerminated(proxy, () -> {
             environment.watcher().onUnexpectedTermination(proxy);

@@ -21,9 +21,9 @@ import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
-import org.uitto.replicated.internal.protocol.ReplicatedKryoRegistrar;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
+import org.uitto.replicated.internal.serialization.ReplicatedKryoRegistrar;
 
 /** The implementation of {@link ImplementationLoader}, which loads it by name. */
 public final class DefaultImplementationLoader extends ImplementationLoader {

@@ -21,9 +21,7 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  * voters if it has a leader, otherwise 0. A node reports the conflict unless its own group is heavier. So at least one side reports it, and a
  * working group is not made unready by a smaller one. No node is halted. Owned by one actor; not thread-safe.
  */
-public final class GroupNameConflictTracker {
-    /** Begins the status message. Metrics and tools recognize a conflict by it, so it never changes. */
-    private static final String CONFLICT = "another group of this name is running";
+final class GroupNameConflictTracker {
 
     /** The weight of a group whose leader is too old to send notices. */
     private static final int UNKNOWN_WEIGHT = Integer.MAX_VALUE;
@@ -36,11 +34,6 @@ public final class GroupNameConflictTracker {
     /** @param expiryNanos a foreign node that is silent for this long counts as stopped */
     GroupNameConflictTracker(long expiryNanos) {
         this.expiryNanos = expiryNanos;
-    }
-
-    /** Returns whether {@code trouble}, from a replica's status, reports two groups of one name. */
-    public static boolean isConflict(String trouble) {
-        return trouble.startsWith(CONFLICT);
     }
 
     /**
@@ -100,7 +93,8 @@ public final class GroupNameConflictTracker {
         return sightings.values().stream()
                 .max(Comparator.comparingInt(Sighting::weight))
                 .filter(heaviest -> heaviest.weight() >= ownWeight)
-                .map(other -> CONFLICT + " on node " + other.node() + " at " + other.address() + " (identity "
+                .map(other -> "another group of this name is running on node " + other.node() + " at " + other.address()
+                        + " (identity "
                         + other.group() + " there, " + own + " here). Was a backup restored on some nodes only, or is"
                         + " data left from an earlier cluster? Stop the nodes of the group that you do not want and move"
                         + " their data folders away: see docs/operate/runbook.md.");

@@ -285,11 +285,9 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     private Behavior<RaftInput> onGetStatus(GetStatus request) {
-        request.replyTo()
-                .tell(node.status(
-                        reportedState(),
-                        GroupStatus.Role.of(state),
-                        node.peers().conflict(weight())));
+        GroupStatus status = node.status(reportedState(), GroupStatus.Role.of(state), Optional.empty());
+        Optional<String> conflict = node.peers().conflict(weight());
+        request.replyTo().tell(conflict.isPresent() ? status.withTrouble(conflict.get(), true) : status);
         return this;
     }
 

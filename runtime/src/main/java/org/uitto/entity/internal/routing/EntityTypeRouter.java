@@ -26,7 +26,6 @@ import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.text.internal.Durations;
 
@@ -207,8 +206,7 @@ public final class EntityTypeRouter {
 
     /** Returns whether a request was refused because of a split. */
     public static boolean isMoved(Throwable failure) {
-        return StageFailures.causeOf(failure) instanceof ReplicationException.Rejected rejected
-                && SlicesMovedException.isMessage(rejected.getMessage());
+        return StageFailures.causeOf(failure) instanceof ReplicationException.SlicesMoved;
     }
 
     /** Returns the slice of the entity that a command is for; -1 if it is for a whole group, or an erasure, whose sender must know the owner. */

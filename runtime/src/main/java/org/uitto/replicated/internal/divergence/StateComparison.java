@@ -22,7 +22,6 @@ import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
-import org.uitto.replicated.internal.protocol.StateComparisonCodec;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.BudgetAvailable;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.CheckSchedule;
@@ -34,6 +33,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.RoundTimeou
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.VerdictOverdue;
+import org.uitto.replicated.internal.serialization.StateComparisonCodec;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.GroupStatus;
 

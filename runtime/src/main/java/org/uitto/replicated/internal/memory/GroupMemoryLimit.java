@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -12,10 +13,12 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.internal.protocol.MemoryReport;
+import org.uitto.replicated.internal.compatibility.MemoryReportBatch;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CheckMemory;
-import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
 
 /**
  * The memory limit as one replica sees it. Every member must apply what the leader commits, so the limit of a group is reached
@@ -37,6 +40,7 @@ public final class GroupMemoryLimit {
     private final ActorContext<ReplicaInput> context;
     private final Supplier<Optional<String>> leaderContact;
     private final BiConsumer<String, ReplicaInput> network;
+    private final IntSupplier agreedVersion;
     private final LongSupplier nanoTime;
     private final Runnable listener;
 
@@ -48,13 +52,15 @@ public final class GroupMemoryLimit {
     /**
      * @param leaderContact supplies the address of the leader; empty unless this node is a member that follows one
      * @param network sends a message to the replica at an address
+     * @param agreedVersion supplies the protocol version of the group
      */
     public GroupMemoryLimit(
             NodeId self,
             ActorContext<ReplicaInput> context,
             TimerScheduler<ReplicaInput> scheduler,
             Supplier<Optional<String>> leaderContact,
-            BiConsumer<String, ReplicaInput> network) {
+            BiConsumer<String, ReplicaInput> network,
+            IntSupplier agreedVersion) {
         this.self = self;
         this.heap = HeapMonitor.get(context.getSystem());
 
@@ -62,6 +68,7 @@ public final class GroupMemoryLimit {
         this.scheduler = scheduler;
         this.leaderContact = leaderContact;
         this.network = network;
+        this.agreedVersion = agreedVersion;
         this.nanoTime = Platform.of(context.getSystem())::nanoTime;
         ActorRef<ReplicaInput> replica = context.getSelf();
         this.listener = () -> replica.tell(new CheckMemory());
@@ -108,7 +115,7 @@ public final class GroupMemoryLimit {
     }
 
     /** Returns why the leader must reject a command that changes the state's size with this {@code sign}; empty if it need not. */
-    public Optional<String> rejection(int sign) {
+    public Optional<Rejection> rejection(int sign) {
         Optional<String> reached = reached();
         // Even a write that keeps the size needs memory: for the log, and for the old version while a snapshot holds
         // it.
@@ -116,10 +123,12 @@ public final class GroupMemoryLimit {
             return Optional.empty();
         }
         heap.countRejection();
-        return Optional.of(MemoryReport.REJECTION_PREFIX + reached.get()
-                + ", and this command would " + (sign > 0 ? "grow" : "not shrink")
-                + " the state. Nothing was persisted. Reads and deletions still work."
-                + " Delete data or raise -Xmx; see UittoMemoryLimit in docs/operate/runbook.md.");
+        return Optional.of(new Rejection(
+                ErrorCode.MEMORY_LIMIT,
+                "Memory limit reached: " + reached.get()
+                        + ", and this command would " + (sign > 0 ? "grow" : "not shrink")
+                        + " the state. Nothing was persisted. Reads and deletions still work."
+                        + " Delete data or raise -Xmx; see UittoMemoryLimit in docs/operate/runbook.md."));
     }
 
     /** Reports this node's limit to the leader, and expires the reports of others. Repeats while there is either. */
@@ -131,7 +140,11 @@ public final class GroupMemoryLimit {
             leaderContact
                     .get()
                     .ifPresent(leader -> network.accept(
-                            leader, report.toBatch(context.getSystem().ignoreRef())));
+                            leader,
+                            MemoryReportBatch.encode(
+                                    report,
+                                    agreedVersion.getAsInt(),
+                                    context.getSystem().ignoreRef())));
         }
         reports.values().removeIf(report -> nanoTime.getAsLong() - report.atNanos() > REPORT_LIFETIME.toNanos());
         if (isReached()) {
@@ -140,8 +153,7 @@ public final class GroupMemoryLimit {
     }
 
     /** Records a follower's {@link MemoryReport}. */
-    public void onReport(CommandBatch batch) {
-        MemoryReport report = MemoryReport.of(batch);
+    public void onReport(MemoryReport report) {
         report.limit()
                 .ifPresentOrElse(
                         limit -> reports.put(

@@ -3,10 +3,8 @@ package org.uitto.replicated.internal.protocol;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Derives facts about a proxy from its return address, the only part of every request that all protocol versions pass on unchanged. */
+/** Identifies a proxy by its return address, the only part of every request that all protocol versions pass on unchanged. */
 public final class ProxyAddress {
-    /** Ends the name of a proxy that can read a lineage in replies. Proxies of Uitto 0.1 and 0.2 cannot. */
-    public static final String READS_LINEAGE = "~v3";
 
     /** The owner of a session that a leader of Uitto 0.1 or 0.2 opened. */
     public static final long NO_OWNER = 0;
@@ -15,10 +13,6 @@ public final class ProxyAddress {
     private static final long FNV_PRIME = 0x100000001b3L;
 
     private ProxyAddress() {}
-
-    public static boolean readsLineage(ActorRef<?> proxy) {
-        return proxy.path().name().endsWith(READS_LINEAGE);
-    }
 
     /**
      * Returns a hash of the proxy's actor system address and of its name up to the first '~'. It is the same on every replica, differs

@@ -35,38 +35,17 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param acceptsChunks whether the group accepts chunked commands
      * @param lineage the lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or
      *     the proxy runs Uitto 0.1 or 0.2
-     * @param acceptsBatches whether the group accepts message batches; implies {@code acceptsChunks} and a lineage
      */
     record LeaderInfo(
-            long term,
-            Optional<String> contact,
-            List<String> members,
-            boolean acceptsChunks,
-            Optional<Lineage> lineage,
-            boolean acceptsBatches)
+            long term, Optional<String> contact, List<String> members, boolean acceptsChunks, Optional<Lineage> lineage)
             implements FromReplica {
         public LeaderInfo {
             members = List.copyOf(members);
         }
 
-        /** Creates one for a group without message batches. */
-        public LeaderInfo(
-                long term,
-                Optional<String> contact,
-                List<String> members,
-                boolean acceptsChunks,
-                Optional<Lineage> lineage) {
-            this(term, contact, members, acceptsChunks, lineage, false);
-        }
-
         /** Creates one without a lineage. */
         public LeaderInfo(long term, Optional<String> contact, List<String> members, boolean acceptsChunks) {
             this(term, contact, members, acceptsChunks, Optional.empty());
-        }
-
-        /** Returns this as {@code proxy} can read it. */
-        public LeaderInfo readableBy(ActorRef<?> proxy) {
-            return ProxyAddress.readsLineage(proxy) ? this : new LeaderInfo(term, contact, members, acceptsChunks);
         }
 
         /** Creates one for a group without chunking. */
@@ -191,10 +170,18 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
     /** The command was handled and has no reply for the proxy to deliver. */
     record Done(long number, long attempt) implements CommandResult {}
 
-    /** The command was not handled, or its outcome is unknown. */
-    record Failed(long number, long attempt, Failure failure, String message) implements CommandResult {}
+    /** The command may have been handled, but its reply is no longer stored. */
+    record ReplyLost(long number, long attempt) implements CommandResult {}
 
-    /** The reason why a command failed; see {@link ReplicationException}. */
+    /** The command was not handled, or its outcome is unknown. */
+    record Failed(long number, long attempt, Failure failure, String message, ErrorCode code) implements CommandResult {
+        /** Creates a failure without a particular cause. */
+        public Failed(long number, long attempt, Failure failure, String message) {
+            this(number, attempt, failure, message, failure == Failure.REJECTED ? ErrorCode.OTHER : ErrorCode.NONE);
+        }
+    }
+
+    /** What a failure means for the command; see {@link ReplicationException}. A new cause gets an {@link ErrorCode}, not a constant here. */
     enum Failure {
         /** Not handled, because this node is not the leader. */
         NOT_LEADER,

@@ -168,11 +168,26 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * Requests the status of this replica.
      *
      * @param withDigest whether to include a checksum of the state, which takes as long as serializing all of it
+     * @param wantsFields whether the reply is a {@link TaggedStatus}; only for a node that supports protocol version 4
      */
-    record GetReplicaStatus(ActorRef<ReplicaStatus> replyTo, boolean withDigest) implements ReplicaInput {
+    record GetReplicaStatus(ActorRef<ReplicaStatus> replyTo, boolean withDigest, boolean wantsFields)
+            implements ReplicaInput {
+        /** Creates a request that every release answers. */
+        public GetReplicaStatus(ActorRef<ReplicaStatus> replyTo, boolean withDigest) {
+            this(replyTo, withDigest, false);
+        }
+
         /** Requests the status including the checksum. */
         public GetReplicaStatus(ActorRef<ReplicaStatus> replyTo) {
             this(replyTo, true);
+        }
+
+        public static GetReplicaStatus tagged(ActorRef<TaggedStatus> replyTo, boolean withDigest) {
+            return new GetReplicaStatus(replyTo.unsafeUpcast(), withDigest, true);
+        }
+
+        public void reply(ReplicaStatus status) {
+            replyTo.unsafeUpcast().tell(wantsFields ? new TaggedStatus(status) : status);
         }
     }
 
@@ -214,9 +229,9 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     record FromRaftStatus(GroupStatus status) implements ReplicaInput {}
 
     /** The requested state checksum has been computed. Local only. */
-    record StateDigested(ReplicaStatus status, List<ActorRef<ReplicaStatus>> requesters) implements ReplicaInput {
+    record StateDigested(ReplicaStatus status, List<GetReplicaStatus> requests) implements ReplicaInput {
         public void tell() {
-            requesters.forEach(replyTo -> replyTo.tell(status));
+            requests.forEach(request -> request.reply(status));
         }
     }
 
@@ -232,6 +247,14 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
 
     /** Makes the replica act on the memory limit of its node. Local only. */
     record CheckMemory() implements ReplicaInput {}
+
+    /**
+     * A follower's notice to its leader that it has reached its memory limit, or is below it again.
+     *
+     * @param limit the limit of the node, in words; empty if the node is below it
+     * @param isCritical whether its heap is nearly exhausted
+     */
+    record MemoryReport(String node, Optional<String> limit, boolean isCritical) implements ReplicaInput {}
 
     /** A timer of the behavior has fired. The replica sends it to itself. */
     record TimerFired(Object key) implements OfOnePhase {}

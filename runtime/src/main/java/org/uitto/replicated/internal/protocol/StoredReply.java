@@ -3,11 +3,11 @@ package org.uitto.replicated.internal.protocol;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
-import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
-import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
+import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 
 /**
- * Stores a rejection as the reply of a command's log entry: an empty value of a reserved serializer, with the reason as its manifest.
+ * Stores a rejection as the reply of a command's log entry: its tagged fields as a value of a reserved serializer, with the message as the manifest.
  * Replicas of earlier releases keep it like any reply, and their clients report an unknown outcome for it.
  */
 public final class StoredReply {
@@ -16,27 +16,35 @@ public final class StoredReply {
 
     private StoredReply() {}
 
-    public static byte[] ofRejection(String reason) {
+    public static byte[] ofRejection(Rejection rejection) {
+        Output fields = new Output(16, -1);
+        rejection.code().toFields().write(fields);
         Output output = new Output(128, -1);
         output.writeInt(REJECTION_SERIALIZER_ID);
-        output.writeString(reason);
-        output.writeInt(0);
+        output.writeString(rejection.message());
+        output.writeInt(fields.position());
+        output.writeBytes(fields.toBytes());
         return output.toBytes();
     }
 
     /** Returns the result of the committed command that has this stored reply. */
     public static CommandResult toResult(long number, byte[] reply) {
-        return decode(CommandResult.ofCommitted(number, reply));
+        CommandResult result = CommandResult.ofCommitted(number, reply);
+        return result instanceof Replied replied ? decode(replied) : result;
     }
 
-    /** Returns the rejection that {@code result} holds as its reply, as a leader of an earlier release sends it; otherwise {@code result}. */
-    public static CommandResult decode(CommandResult result) {
-        if (result instanceof ProxyInput.Replied replied && replied.value().length() > Integer.BYTES) {
-            Input input = new Input(replied.value().toArrayUnsafe());
-            if (input.readInt() == REJECTION_SERIALIZER_ID) {
-                return new Failed(result.number(), result.attempt(), Failure.REJECTED, input.readString());
-            }
+    /** Returns the rejection or the lost reply that the value of {@code replied} stands for; otherwise {@code replied}. */
+    public static CommandResult decode(Replied replied) {
+        if (SessionReplyCache.isEvicted(replied.value())) {
+            return new ReplyLost(replied.number(), replied.attempt());
         }
-        return result;
+        Input input = new Input(replied.value().toArrayUnsafe());
+        if (input.limit() <= Integer.BYTES || input.readInt() != REJECTION_SERIALIZER_ID) {
+            return replied;
+        }
+        String message = input.readString();
+        input.skip(Integer.BYTES); // The length of the fields, which are last.
+        return new Rejection(ErrorCode.of(TaggedFields.readTrailing(input)), message)
+                .toResult(replied.number(), replied.attempt());
     }
 }

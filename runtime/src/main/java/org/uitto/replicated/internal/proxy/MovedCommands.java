@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.behavior.SlicesMovedException;
 
 /**
  * Collects the commands that a proxy's group has refused because of a split, until the {@link CommandRouter} takes them
@@ -63,11 +62,10 @@ final class MovedCommands {
         }
     }
 
-    /** Returns whether a command that was rejected with {@code message} is kept for the router. */
-    boolean keeps(PendingCommand command, String message) {
-        boolean isKept = router != null
-                && SlicesMovedException.isMessage(message)
-                && router.isRoutable().test(command.command());
+    /** Returns whether a command that was refused because of a split is kept for the router. */
+    boolean keeps(PendingCommand command) {
+        boolean isKept = router != null && router.isRoutable().test(command.command());
+
         if (isKept) {
             refused.add(command);
             hasUnreported = true;

@@ -22,7 +22,7 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.MemoryReport;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
@@ -37,14 +37,13 @@ import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RefreshMembers;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.ProxyInput.Tick;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.SessionReplyCache;
-import org.uitto.replicated.internal.protocol.StoredReply;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -396,7 +395,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         codec.beginBatch();
         try {
             for (CommandResult result : results.results()) {
-                isAwaited |= commands.accept(StoredReply.decode(result), resultHandler);
+                isAwaited |= commands.accept(result, resultHandler);
             }
         } finally {
             codec.endBatch();
@@ -419,6 +418,8 @@ public final class Proxy extends AbstractBehavior<Object> {
             deliver(command, replied.reply());
         } else if (result instanceof Failed failed) {
             onFailed(command, failed);
+        } else if (result instanceof ReplyLost) {
+            failReplyLost(command);
         } else {
             command.replyHandler().done();
         }
@@ -437,8 +438,8 @@ public final class Proxy extends AbstractBehavior<Object> {
             }
             case REJECTED -> {
                 boolean isRead = command.session() == 0;
-                if (isRead || !moved.keeps(command, failed.message())) {
-                    command.replyHandler().failed(MemoryReport.rejection(failed.message()));
+                if (isRead || failed.code() != ErrorCode.SLICES_MOVED || !moved.keeps(command)) {
+                    command.replyHandler().failed(rejection(failed));
                 }
             }
             case OVERLOADED -> {
@@ -457,17 +458,23 @@ public final class Proxy extends AbstractBehavior<Object> {
         command.replyHandler().replyTo().ifPresent(acknowledger::onReplied);
     }
 
+    private static ReplicationException rejection(Failed failed) {
+        return switch (failed.code()) {
+            case SLICES_MOVED -> new ReplicationException.SlicesMoved(failed.message());
+            case MEMORY_LIMIT -> new ReplicationException.MemoryLimitReached(failed.message());
+            case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
+        };
+    }
+
+    private void failReplyLost(PendingCommand command) {
+        command.replyHandler()
+                .failed(new ReplicationException.UnknownOutcome("The reply to the command was lost and is not stored: "
+                        + setup.group()
+                        + " keeps only the most recent large replies, and discards replies when an entity is erased."
+                        + " The reply to a command without events is kept for a minute, and not at all by Uitto 0.3"));
+    }
+
     private void reply(PendingCommand command, Replied replied) {
-        if (SessionReplyCache.isEvicted(replied.value())) {
-            command.replyHandler()
-                    .failed(
-                            new ReplicationException.UnknownOutcome(
-                                    "The reply to the command was lost and is not stored: "
-                                            + setup.group()
-                                            + " keeps only the most recent large replies, and discards replies when an entity is erased."
-                                            + " The reply to a command without events is kept for a minute, and not at all by Uitto 0.3"));
-            return;
-        }
         try {
             deliver(command, codec.readSingle(replied.value()));
         } catch (CodecException e) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 
@@ -61,7 +62,7 @@ final class LeaderNotifier {
 
     /** Sends {@code info} to {@code proxy}, and remembers the proxy if it names a leader but no lineage yet. */
     void send(ActorRef<ProxyInput> proxy, LeaderInfo info) {
-        LeaderInfo readable = info.readableBy(proxy);
+        LeaderInfo readable = OlderPeers.leaderFor(proxy, info);
         proxy.tell(readable);
         if (readable.contact().isPresent() && readable.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
             add(proxy, awaitingLineage, MAX_PROXIES);
@@ -71,7 +72,7 @@ final class LeaderNotifier {
     /** Sends {@code info}, which has a lineage, to the proxies that received a leader without one. */
     void sendLineage(LeaderInfo info) {
         awaitingLineage.forEach(proxy -> {
-            proxy.tell(info);
+            proxy.tell(OlderPeers.leaderFor(proxy, info));
             if (info.contact().isEmpty()) {
                 add(proxy);
             }

@@ -17,7 +17,6 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
-import org.uitto.replicated.internal.protocol.MemoryReport;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
@@ -31,6 +30,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateError;
+import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
@@ -105,7 +105,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     public final Receive<ReplicaInput> createReceive() {
         ReceiveBuilder<ReplicaInput> frequent = newReceiveBuilder()
                 .onMessage(FromRaft.class, message -> onNotice(message.notice()))
-                .onMessage(CommandBatch.class, MemoryReport::isOne, handling(replica.memory::onReport));
+                .onMessage(MemoryReport.class, handling(replica.memory::onReport));
         return ownCases(frequent)
                 .onMessage(ReadBatch.class, handling(this::onReads))
                 .onMessage(CommandBatch.class, handling(replica.leader::refuse))

@@ -80,7 +80,8 @@ final class ReplicaContext<Command, Event, State> {
         NodeId self = setup.self();
         ConsistencyCheckSetup peers = setup.consistencyCheck();
 
-        this.memory = new GroupMemoryLimit(self, actor, scheduler, this::leaderContact, peers.network());
+        this.memory = new GroupMemoryLimit(
+                self, actor, scheduler, this::leaderContact, peers.network(), setup.version()::get);
         this.machine = definition.create(new StateMachineContext(
                 system, setup.clock(), setup.version()::get, memory::isReached, this::isStateTrusted, null));
         this.codec = new ValueCodec(system);

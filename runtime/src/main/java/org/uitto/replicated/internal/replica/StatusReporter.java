@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.codec.UnknownDataTracker;
@@ -65,12 +64,12 @@ final class StatusReporter<Event, State> {
 
     /** Replies to the pending requests. */
     void onRaftStatus(GroupStatus group) {
-        List<ActorRef<ReplicaStatus>> forDigest = new ArrayList<>();
+        List<GetReplicaStatus> forDigest = new ArrayList<>();
         for (GetReplicaStatus request : pending) {
             if (request.withDigest()) {
-                forDigest.add(request.replyTo());
+                forDigest.add(request);
             } else {
-                request.replyTo().tell(status(group, ""));
+                request.reply(status(group, ""));
             }
         }
         pending.clear();
@@ -86,7 +85,7 @@ final class StatusReporter<Event, State> {
                         .or(repair::error)
                         .or(outdatedLeader::error)
                         .or(snapshots::error)
-                        .map(group::withTrouble)
+                        .map(error -> group.withTrouble(error, group.nameConflict()))
                         .orElse(group),
                 applied.index(),
                 snapshots.isInProgress(),
@@ -97,11 +96,11 @@ final class StatusReporter<Event, State> {
     }
 
     /** Computes the checksum in the background, like a snapshot. */
-    private void digest(GroupStatus group, List<ActorRef<ReplicaStatus>> requesters) {
+    private void digest(GroupStatus group, List<GetReplicaStatus> requesters) {
         ReplicaStatus status = status(group, "");
         boolean isComparable = applied.isComparable(); // Otherwise its state legitimately differs from the others.
         if (!isComparable || !applied.hasState()) {
-            requesters.forEach(requester -> requester.tell(status));
+            requesters.forEach(requester -> requester.reply(status));
             return;
         }
         CompletableFuture<String> digest = snapshots.checksum();

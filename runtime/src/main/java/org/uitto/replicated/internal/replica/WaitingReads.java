@@ -18,8 +18,6 @@ import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
-import org.uitto.replicated.internal.protocol.ProxyAddress;
-import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -79,15 +77,10 @@ final class WaitingReads<Command, Event, State> {
         this.clock = clock;
         this.dispute = dispute;
         this.replies = new ReplyBatcher(
-                settings.maxReplyBytes(), results -> new ReadResults(results, applied.index()), overloaded, this::send);
-    }
-
-    private void send(ActorRef<ProxyInput> proxy, ProxyInput message, int lengthBytes) {
-        if (message instanceof ReadResults read && ProxyAddress.readsLineage(proxy)) {
-            limits.tell(proxy, new ReadResults(read.results(), read.appliedIndex(), applied.lineage()), lengthBytes);
-        } else {
-            limits.tell(proxy, message, lengthBytes);
-        }
+                settings.maxReplyBytes(),
+                results -> new ReadResults(results, applied.index(), applied.lineage()),
+                overloaded,
+                limits);
     }
 
     /**
@@ -195,7 +188,7 @@ final class WaitingReads<Command, Event, State> {
             }
             return serve(batch, number, command, Inside.steps(effect));
         } catch (SlicesMovedException e) {
-            return rejected(batch, number, String.valueOf(e.getMessage()));
+            return e.rejection().toResult(number, batch.attempt());
         } catch (Throwable e) {
             return rejected(batch, number, "The read failed: " + ApplicationExceptionPolicy.describe(e));
         }

@@ -6,10 +6,9 @@ import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
-import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
-import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.StoredReply;
 
 /** The result of a command without events: a reply, a rejection or neither. The leader keeps it until the proxy has it. Not thread-safe. */
@@ -25,7 +24,7 @@ public final class ReadOnlyResult {
 
     final CommandOrigin origin;
     private final @Nullable Object reply;
-    private final @Nullable String rejection;
+    private final @Nullable Rejection rejection;
     private final ReplySerializer serializer;
 
     /** The entity whose state the result depends on; null if it may depend on any part of the state. */
@@ -45,7 +44,7 @@ public final class ReadOnlyResult {
 
     /** Creates a result. At most one of {@code reply} and {@code rejection} is non-null. */
     public ReadOnlyResult(
-            CommandOrigin origin, @Nullable Object reply, @Nullable String rejection, ReplySerializer serializer) {
+            CommandOrigin origin, @Nullable Object reply, @Nullable Rejection rejection, ReplySerializer serializer) {
         this.origin = origin;
         this.attempt = origin.header().attempt();
         this.reply = reply;
@@ -71,16 +70,14 @@ public final class ReadOnlyResult {
     public CommandResult toResult(long attempt) {
         long number = origin.number();
         if (reply == null) {
-            return rejection == null
-                    ? new Done(number, attempt)
-                    : new Failed(number, attempt, Failure.REJECTED, rejection);
+            return rejection == null ? new Done(number, attempt) : rejection.toResult(number, attempt);
         } else if (origin.isLocal()) {
             return new RepliedLocally(number, attempt, reply);
         }
         try {
             return new Replied(number, attempt, serialized == null ? serializer.serialize(reply, origin) : serialized);
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
-            return new Failed(number, attempt, Failure.REJECTED, unsendable(e));
+            return unsendable(e).toResult(number, attempt);
         }
     }
 
@@ -97,7 +94,7 @@ public final class ReadOnlyResult {
         }
     }
 
-    private static String unsendable(Exception e) {
-        return "Its reply cannot be sent: " + e.getMessage();
+    private static Rejection unsendable(Exception e) {
+        return Rejection.of("Its reply cannot be sent: " + e.getMessage());
     }
 }

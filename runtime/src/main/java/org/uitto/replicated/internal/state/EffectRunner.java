@@ -24,6 +24,7 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
@@ -91,10 +92,10 @@ final class EffectRunner<Event, State> {
     }
 
     /** Returns why {@code effect} leaves its command unhandled; null if it does not. */
-    static @Nullable String unhandledReason(Effect<?, ?> effect) {
+    static @Nullable Rejection unhandledReason(Effect<?, ?> effect) {
         for (PostCommitSideEffect<?> step : Inside.steps(effect)) {
             if (step instanceof PostCommitSideEffect.Unhandled<?> unhandled) {
-                return unhandled.reason();
+                return Rejection.of(unhandled.reason());
             }
         }
         return null;

@@ -7,6 +7,7 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
@@ -74,6 +75,6 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
 
     @Override
     public void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes) {
-        messages.tell(proxy, results, lengthBytes);
+        messages.tell(proxy, OlderPeers.resultsFor(proxy, results), lengthBytes);
     }
 }

@@ -35,6 +35,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -311,9 +312,9 @@ public final class LeaderTermState<Command, Event, State> {
             fail(origin, Failure.OVERLOADED, overloadMessage());
             return true; // Later commands wait until the proxy has retried it or given it up.
         } else if (!mustWait && command instanceof CodecException unreadable) {
-            reject(session, origin, null, String.valueOf(unreadable.getMessage()));
+            reject(session, origin, null, Rejection.of(String.valueOf(unreadable.getMessage())));
         } else if (!mustWait && setup.dispute().get().isPresent()) {
-            reject(session, origin, entityId, setup.dispute().get().orElseThrow());
+            reject(session, origin, entityId, Rejection.of(setup.dispute().get().orElseThrow()));
         } else if (mustWait || !runHandler(session, origin, (Command) command, entityId)) {
             origin.handling().ended("deferred");
             return false;
@@ -338,7 +339,7 @@ public final class LeaderTermState<Command, Event, State> {
      */
     private boolean runHandler(
             @Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
-        String rejection;
+        Rejection rejection;
         try {
             Effect<Event, State> effect = machine.handle(speculative, command);
             if (!Inside.events(effect).isEmpty()) {
@@ -354,14 +355,14 @@ public final class LeaderTermState<Command, Event, State> {
             }
             return true;
         } catch (SlicesMovedException e) {
-            rejection = String.valueOf(e.getMessage());
+            rejection = e.rejection();
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             rejections.logRejection(command, "cannot be replicated", e);
-            rejection = String.valueOf(e.getMessage());
+            rejection = Rejection.of(String.valueOf(e.getMessage()));
         } catch (Throwable thrown) { // Crashing would not help, because the next leader would get the same command.
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             rejections.logRejection(command, "was not handled: its handler failed", e);
-            rejection = "Its handler failed: " + ApplicationExceptionPolicy.describe(e);
+            rejection = Rejection.of("Its handler failed: " + ApplicationExceptionPolicy.describe(e));
         }
         reject(session, origin, entityId, rejection);
         return true;
@@ -372,7 +373,7 @@ public final class LeaderTermState<Command, Event, State> {
      * another node's log, and would take effect if that node became leader.
      */
     private void reject(
-            @Nullable LeaderSession session, CommandOrigin origin, @Nullable String entityId, String reason) {
+            @Nullable LeaderSession session, CommandOrigin origin, @Nullable String entityId, Rejection reason) {
         awaitConfirmation(session, new ReadOnlyResult(origin, null, reason, replySerializer), entityId, noEffect);
     }
 
@@ -396,7 +397,7 @@ public final class LeaderTermState<Command, Event, State> {
             return new ReadOnlyResult(
                     origin,
                     null,
-                    "Its reply function failed: " + ApplicationExceptionPolicy.describe(e),
+                    Rejection.of("Its reply function failed: " + ApplicationExceptionPolicy.describe(e)),
                     replySerializer);
         }
     }
@@ -488,7 +489,7 @@ public final class LeaderTermState<Command, Event, State> {
                         + event.getClass().getName() + "; the state after an event must not be null");
             }
         }
-        Optional<String> lackOfMemory =
+        Optional<Rejection> lackOfMemory =
                 setup.memory() == null || !setup.memory().isReached()
                         ? Optional.empty()
                         : setup.memory().rejection(machine.inspector().growth(speculative, events, after));
@@ -507,7 +508,8 @@ public final class LeaderTermState<Command, Event, State> {
                     session,
                     origin,
                     entityId,
-                    "Its events and its reply have " + entries.lengthBytes() + " bytes or more; " + limit.inWords());
+                    Rejection.of("Its events and its reply have " + entries.lengthBytes() + " bytes or more; "
+                            + limit.inWords()));
             return true;
         }
         machine.inspector().requireRoundTrip(events, after);

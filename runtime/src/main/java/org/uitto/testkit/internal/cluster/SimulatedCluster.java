@@ -35,10 +35,10 @@ import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
-import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -563,7 +563,7 @@ public final class SimulatedCluster {
                     // The reply relay belongs to no node: it must outlive the client, whose reference may be in a
                     // logged message.
                     system.spawn(
-                            "way-to-" + client + "~" + node + ProxyAddress.READS_LINEAGE,
+                            "way-to-" + client + "~" + node + OlderPeers.NAME_SUFFIX,
                             relayBetween(node, client, () -> Optional.of(proxy)),
                             (ActorRef<ProxyInput> relay) -> fromReplicas.put(node, relay));
                     system.spawn(

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.GroupId;
-import org.uitto.replicated.internal.protocol.ProxyAddress;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.proxy.Proxy;
 import org.uitto.replicated.internal.proxy.ProxyLimits;
@@ -36,7 +36,7 @@ final class SimulatedProxies {
                                 new Locator(group),
                                 cluster.setup().proxy(),
                                 process.clock(),
-                                proxy -> process.remoteRef(process.id() + ProxyAddress.READS_LINEAGE, proxy::tell),
+                                proxy -> process.remoteRef(process.id() + OlderPeers.NAME_SUFFIX, proxy::tell),
                                 limits)),
                         "proxy-" + group));
     }

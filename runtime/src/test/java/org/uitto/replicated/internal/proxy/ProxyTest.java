@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -36,7 +35,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
-import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -366,7 +365,7 @@ class ProxyTest {
         CompletableFuture<String> reply = harness.say("one");
         CommandBatch sent = harness.batchAt("x");
 
-        harness.answer(new Replied(first(sent), CommandResult.ANY_ATTEMPT, ByteString.fromArray(new byte[] {0})));
+        harness.answer(new ReplyLost(first(sent), CommandResult.ANY_ATTEMPT));
 
         assertTrue(failure(UnknownOutcome.class, reply).toString().contains("keeps only the most recent"));
     }

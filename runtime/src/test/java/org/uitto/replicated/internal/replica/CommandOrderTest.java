@@ -1,7 +1,7 @@
 package org.uitto.replicated.internal.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.uitto.replicated.internal.replica.ReplicaHarness.SESSION;
 import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
@@ -16,10 +16,10 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Acknowledgement;
-import org.uitto.replicated.internal.protocol.SessionReplyCache;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.StateMachineNotification;
@@ -110,7 +110,7 @@ class CommandOrderTest {
 
         harness.lead(3).sendNumbered(1, true, withdraw);
 
-        assertTrue(SessionReplyCache.isEvicted(((Replied) harness.results().get(0)).value()));
+        assertInstanceOf(ReplyLost.class, harness.results().get(0));
         assertEquals(0, calls.get());
     }
 
@@ -212,7 +212,7 @@ class CommandOrderTest {
 
         harness.sendNumbered(1, true, withdraw, withdraw);
 
-        assertTrue(SessionReplyCache.isEvicted(((Replied) harness.results().get(0)).value()));
+        assertInstanceOf(ReplyLost.class, harness.results().get(0));
         assertEquals(1, calls.get(), "the next command waits for the acknowledgement");
     }
 }

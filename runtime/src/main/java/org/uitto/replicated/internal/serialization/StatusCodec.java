@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.protocol;
+package org.uitto.replicated.internal.serialization;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -12,52 +12,108 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.LogLayout;
-import org.uitto.log.store.NotedNumber;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.compatibility.PaddedNumber;
+import org.uitto.replicated.internal.compatibility.StatusText;
+import org.uitto.replicated.internal.protocol.TaggedFields;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.LogStatus;
 import org.uitto.role.PeerStatus;
 
-/**
- * Serializes a replica's status: the components in order, with enum constants as strings. The protocol versions, which
- * 0.1 does not know, are stored minus one in varint padding: the node's version in its incarnation, and the group's
- * agreed version in the configuration index.
- */
+/** Serializes a replica's status: the components in order, with enum constants as strings. */
 final class StatusCodec {
     private static final int MIN_PEER_BYTES = 9;
 
+    // The tags of a status.
+    private static final int TROUBLE = 1;
+    private static final int NAME_CONFLICT = 2;
+    private static final int MEMORY_LIMIT = 3;
+    private static final int FAILED_COUNT = 4;
+    private static final int FAILED_ENTITY = 5;
+
+    // The tags of a failed entity.
+    private static final int ENTITY_ID = 1;
+    private static final int EVENT = 2;
+    private static final int ERROR = 3;
+
     private StatusCodec() {}
 
+    /** Writes the form that every release reads. */
     static void write(Output output, KryoLimits limits, ReplicaStatus status) {
         writeGroup(output, limits, status.group());
-        writeOptional(
-                output,
-                new StatusText(status.group().trouble(), status.failedEntities(), status.memoryLimit()).encode());
+        writeOptional(output, StatusText.encode(status));
+        writeReplica(output, status);
+    }
+
+    static ReplicaStatus read(Input input, KryoLimits limits) {
+        GroupStatus group = readGroup(input, limits);
+        String text = readOptional(input).orElse("");
+        return StatusText.decode(readReplica(input, group, FailedEntities.NONE, Optional.empty()), text);
+    }
+
+    static void writeTagged(Output output, KryoLimits limits, ReplicaStatus status) {
+        TaggedFields fields = new TaggedFields();
+        status.group().trouble().ifPresent(trouble -> fields.addText(TROUBLE, trouble));
+        fields.addFlag(NAME_CONFLICT, status.group().nameConflict());
+        status.memoryLimit().ifPresent(limit -> fields.addText(MEMORY_LIMIT, limit));
+        fields.addNumber(FAILED_COUNT, status.failedEntities().count());
+        for (FailedEntities.Failure each : status.failedEntities().named()) {
+            fields.addNested(
+                    FAILED_ENTITY,
+                    new TaggedFields()
+                            .addText(ENTITY_ID, each.entityId())
+                            .addText(EVENT, each.event())
+                            .addText(ERROR, each.error()));
+        }
+        writeGroup(output, limits, status.group());
+        fields.write(output);
+        writeReplica(output, status);
+    }
+
+    static ReplicaStatus readTagged(Input input, KryoLimits limits) {
+        GroupStatus group = readGroup(input, limits);
+        TaggedFields fields = TaggedFields.read(input);
+        List<FailedEntities.Failure> named = fields.nested(FAILED_ENTITY).stream()
+                .map(each -> new FailedEntities.Failure(
+                        each.text(ENTITY_ID).orElse(""),
+                        each.text(EVENT).orElse(""),
+                        each.text(ERROR).orElse("")))
+                .toList();
+        return readReplica(
+                input,
+                fields.text(TROUBLE)
+                        .map(trouble -> group.withTrouble(trouble, fields.flag(NAME_CONFLICT)))
+                        .orElse(group),
+                new FailedEntities(fields.number(FAILED_COUNT).orElse(0L).intValue(), named),
+                fields.text(MEMORY_LIMIT));
+    }
+
+    private static void writeReplica(Output output, ReplicaStatus status) {
         output.writeVarLong(status.appliedIndex(), true);
         output.writeBoolean(status.snapshotUnderWay());
         output.writeVarInt(status.sessionCount(), true);
         output.writeString(status.stateDigest());
     }
 
-    static ReplicaStatus read(Input input, KryoLimits limits) {
-        GroupStatus group = readGroup(input, limits);
-        StatusText text = StatusText.decode(readOptional(input));
+    private static ReplicaStatus readReplica(
+            Input input, GroupStatus group, FailedEntities failed, Optional<String> memoryLimit) {
         return new ReplicaStatus(
-                text.error().map(group::withTrouble).orElse(group),
+                group,
                 input.readVarLong(true),
                 input.readBoolean(),
                 input.readVarInt(true),
                 LogLayout.text(input),
-                text.failed(),
-                text.memoryLimit());
+                failed,
+                memoryLimit);
     }
 
     private static void writeGroup(Output output, KryoLimits limits, GroupStatus group) {
         LogLayout.writeGroup(output, group.group());
         LogLayout.writeNode(output, group.node());
-        new NotedNumber(group.incarnation(), group.version() - ProtocolVersion.FIRST).write(output);
+        PaddedNumber.writeWithVersion(output, group.incarnation(), group.version());
         output.writeString(group.role().name());
         output.writeVarLong(group.term(), true);
         writeOptional(output, group.votedFor().map(NodeId::value));
@@ -67,8 +123,8 @@ final class StatusCodec {
         output.writeVarLong(group.disk().underWayMillis(), true);
         output.writeVarLong(group.disk().writeCount(), true);
         writeConfiguration(output, group.configuration());
-        new NotedNumber(group.configurationIndex(), group.configuration().version() - ProtocolVersion.FIRST)
-                .write(output);
+        PaddedNumber.writeWithVersion(
+                output, group.configurationIndex(), group.configuration().version());
         limits.writeCount(output, group.peers().size());
         group.peers().forEach(peer -> writePeer(output, peer));
         writeOptional(output, group.transferTarget().map(NodeId::value));
@@ -78,7 +134,7 @@ final class StatusCodec {
     private static GroupStatus readGroup(Input input, KryoLimits limits) {
         GroupId group = LogLayout.readGroup(input);
         NodeId node = LogLayout.readNode(input);
-        NotedNumber incarnation = NotedNumber.read(input);
+        PaddedNumber incarnation = PaddedNumber.read(input);
         Role role = LogLayout.valid(() -> Role.valueOf(LogLayout.text(input)));
         long term = input.readVarLong(true);
         Optional<NodeId> votedFor = readNode(input);
@@ -86,7 +142,7 @@ final class StatusCodec {
         LogStatus log = readLog(input);
         DiskStatus disk = new DiskStatus(input.readVarLong(true), input.readVarLong(true), input.readVarLong(true));
         Configuration configuration = readConfiguration(input, limits);
-        NotedNumber configurationIndex = NotedNumber.read(input);
+        PaddedNumber configurationIndex = PaddedNumber.read(input);
         int peerCount = limits.readCount(input, MIN_PEER_BYTES);
         List<PeerStatus> peers = new ArrayList<>(peerCount);
         for (int i = 0; i < peerCount; i++) {
@@ -102,13 +158,13 @@ final class StatusCodec {
                 leader,
                 log,
                 disk,
-                configuration.speaking(ProtocolVersion.FIRST + configurationIndex.note()),
+                configuration.speaking(configurationIndex.version()),
                 configurationIndex.value(),
                 peers,
                 readNode(input),
                 input.readBoolean(),
                 Optional.empty(),
-                ProtocolVersion.FIRST + incarnation.note());
+                incarnation.version());
     }
 
     /** Writes the length and the bytes, in the format of protocol version 1 so that 0.1 clients can read them. */

@@ -1,8 +1,13 @@
-package org.uitto.replicated.internal.protocol;
+package org.uitto.replicated.internal.serialization;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.esotericsoftware.kryo.io.Output;
 import com.typesafe.config.ConfigFactory;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,7 +21,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -28,10 +35,18 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.Lineages;
+import org.uitto.replicated.internal.compatibility.MemoryReportBatch;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
+import org.uitto.replicated.internal.compatibility.StatusText;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
+import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -40,8 +55,11 @@ import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -51,6 +69,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
+import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
@@ -62,6 +81,8 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOff
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
+import org.uitto.replicated.internal.protocol.StoredReply;
+import org.uitto.replicated.internal.protocol.TaggedStatus;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -69,7 +90,7 @@ import org.uitto.role.LogStatus;
 import org.uitto.role.PeerStatus;
 import org.uitto.wire.LayoutCheck;
 
-/** Golden bytes of the messages between proxies and replicas. A changed format needs a new Kryo id. */
+/** Golden bytes of the messages between proxies and replicas. A changed fixed part needs a new Kryo id. */
 class ReplicatedSerializationTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(ConfigFactory.parseString("""
@@ -95,6 +116,40 @@ class ReplicatedSerializationTest {
 
     private static <T> ActorRef<T> ref() {
         return ActorRefResolver.get(KIT.system()).resolveActorRef("pekko://s@h:1/user/p#1");
+    }
+
+    private static ActorRef<ProxyInput> proxy(String suffix) {
+        return ActorRefResolver.get(KIT.system()).resolveActorRef("pekko://s@h:1/user/p" + suffix + "#1");
+    }
+
+    /** Returns the bytes of a string in Kryo's format. */
+    private static String ascii(String text) {
+        Output output = new Output(256);
+        output.writeString(text);
+        return HexFormat.of().formatHex(output.toBytes());
+    }
+
+    private static String hexOf(Object message) throws KryoSerializationException {
+        return HexFormat.of().formatHex(KryoCodec.get(KIT.system()).toBytes(message));
+    }
+
+    private static Object read(int id, String hex) throws KryoSerializationException {
+        byte[] bytes = HexFormat.of().parseHex(hex);
+        return KryoCodec.get(KIT.system()).fromBytes(id, bytes, 0, bytes.length);
+    }
+
+    private static CommandResults rejected(ErrorCode code, String message) {
+        return new CommandResults(List.of(new Rejection(code, message).toResult(3, 7)), 0);
+    }
+
+    private static String rejectedHex(String kind, String message) {
+        return "0001" + "0307" + kind + ascii("REJECTED") + ascii(message);
+    }
+
+    private static ReplicaStatus troubled(String error, boolean isConflict) {
+        FailedEntities failed = new FailedEntities(70, List.of(new FailedEntities.Failure("a", "", "e")));
+        return new ReplicaStatus(
+                halted(4, 1).group().withTrouble(error, isConflict), 0, false, 0, "", failed, Optional.of("m"));
     }
 
     private static final NodeId N1 = new NodeId("n1");
@@ -175,11 +230,12 @@ class ReplicatedSerializationTest {
                         REF + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
                 Arguments.of( // Versions 0.2 and 0.3 read this like the previous message.
                         new CommandBatch(
-                                ref(),
+                                proxy(OlderPeers.NAME_SUFFIX),
                                 new BatchHeader(9, 5, 7, 300, 299, true, true, true),
                                 new SerializedCommands(2, bytes)),
                         153,
-                        REF + "09" + "05" + "878000" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
+                        ascii("pekko://s@h:1/user/p~v4~v3#1") + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02"
+                                + "03" + "010203"),
                 Arguments.of(new ProxyInput.RequestAcknowledgement(5, 9, 300, true), 497, "05" + "09" + "ac02" + "01"),
                 Arguments.of(new ReplicaInput.Acknowledgement(9, 300), 498, "09" + "ac02"),
                 Arguments.of(new GetReadIndex(ref(), 7), 157, REF + "07"),
@@ -245,6 +301,20 @@ class ReplicatedSerializationTest {
                         "ac02" + "03" + "0100" + "01" + "03010203" + "ac0207" + "02" + "0307" + "03"
                                 + "4f5645524c4f414445c4" + "66756cec"),
                 Arguments.of(new CommandResults(List.of(), 0), 156, "0000"),
+                Arguments.of(
+                        rejected(ErrorCode.OTHER, "Memory limit reached: "),
+                        156,
+                        rejectedHex("04", "Memory limit reached: ") + "01" + "010101"),
+                Arguments.of(rejected(ErrorCode.SLICES_MOVED, "no"), 156, rejectedHex("04", "no") + "01" + "010102"),
+                Arguments.of(rejected(ErrorCode.MEMORY_LIMIT, "no"), 156, rejectedHex("04", "no") + "01" + "010103"),
+                Arguments.of(new CommandResults(List.of(new ReplyLost(3, 0)), 0), 156, "0001" + "0300" + "01" + "0100"),
+                Arguments.of(new MemoryReport("n1", Optional.of("no"), true), 510, "6eb1" + "016eef" + "01"),
+                Arguments.of(
+                        new TaggedStatus(troubled("t", true)),
+                        511,
+                        "67726f75f0" + "6eb1" + "80808000" + "48414c5445c4" + "00".repeat(15) + configuration
+                                + "00000000" + "05" + "010174" + "0200" + "03016d" + "040146" + "0509" + "03" + "010161"
+                                + "0200" + "030165" + "00000081"),
                 Arguments.of(
                         new LeaderInfo(5, Optional.of("h:7351"), List.of("h:7351", "i:1")),
                         144,
@@ -328,13 +398,113 @@ class ReplicatedSerializationTest {
                 new EventPageWithSender(EventPage.empty(1), new EventPageSenderInfo(Lineages.ORIGINAL, true, false));
 
         check.golden(leader, 144, "808000" + "0000" + lineage);
-        check.golden(
-                new LeaderInfo(0, Optional.empty(), List.of(), true, Optional.of(Lineages.ORIGINAL), true),
-                144,
-                "8080808000" + "0000" + lineage);
+        assertEquals(
+                new LeaderInfo(0, Optional.empty(), List.of(), true, Optional.of(Lineages.ORIGINAL)),
+                read(144, "8080808000" + "0000" + lineage));
         check.golden(new ReadResults(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);
         check.golden(page, 169, "0101000000" + lineage + "0100");
         check.truncations(leader);
         check.truncations(page);
+    }
+
+    @ParameterizedTest
+    @MethodSource("extensibleMessages")
+    void skipsUnknownTrailingFields(Object message, int id, String hex) throws KryoSerializationException {
+        assertEquals(message, read(id, hex + "02" + "6302abcd" + "6400"));
+    }
+
+    static Stream<Arguments> extensibleMessages() {
+        return messages().filter(each -> each.get()[0] instanceof ProxyInput || each.get()[0] instanceof ReplicaInput);
+    }
+
+    @Test
+    void anUnknownCodeIsAnOrdinaryRejection() throws KryoSerializationException {
+        assertEquals(rejected(ErrorCode.OTHER, "no"), read(156, rejectedHex("04", "no") + "02" + "6301ff" + "010163"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SLICES_MOVED, no, The entity type was split: no",
+        "MEMORY_LIMIT, no, Memory limit reached: no",
+        "MEMORY_LIMIT, Memory limit reached: no, Memory limit reached: no",
+        "OTHER, no, no",
+        "OTHER, Memory limit reached: no, Rejected: Memory limit reached: no",
+        "OTHER, The entity type was split: no, Rejected: The entity type was split: no"
+    })
+    void olderPeersHaveTheCodeInTheText(ErrorCode code, String message, String text) throws KryoSerializationException {
+        CommandResults results = rejected(code, message);
+
+        assertEquals(results, OlderPeers.resultsFor(proxy(OlderPeers.NAME_SUFFIX), results));
+        assertEquals(rejectedHex("03", text), hexOf(OlderPeers.resultsFor(proxy("~v3"), results)));
+        assertEquals(rejected(code, text), read(156, rejectedHex("03", text)));
+    }
+
+    @Test
+    void aReadHasALineageOnlyForProxiesThatKnowIt() throws KryoSerializationException {
+        ReadResults results = new ReadResults(rejected(ErrorCode.OTHER, "no").results(), 0, Lineages.ORIGINAL);
+
+        assertEquals(rejectedHex("03", "no"), hexOf(OlderPeers.resultsFor(proxy(""), results)));
+        assertEquals(results, read(161, hexOf(OlderPeers.resultsFor(proxy("~v3"), results))));
+    }
+
+    @Test
+    void aStoredRejectionKeepsItsCodeWhenAnOlderLeaderSendsIt() throws KryoSerializationException {
+        String stored = HexFormat.of().formatHex(StoredReply.ofRejection(new Rejection(ErrorCode.SLICES_MOVED, "no")));
+
+        assertEquals("00000080" + "6eef" + "04000000" + "01010102", stored);
+        assertEquals(rejected(ErrorCode.SLICES_MOVED, "no"), read(156, "0001" + "0307" + "01" + "0e" + stored));
+    }
+
+    @Test
+    void aMemoryReportIsACommandBatchBeforeVersion4() throws KryoSerializationException {
+        MemoryReport report = new MemoryReport("n", Optional.of("m"), true);
+        String batch = REF + "000001010000" + "01" + "08" + "6e0a6d0a74727565";
+
+        assertEquals(report, MemoryReportBatch.encode(report, 4, ref()));
+        assertEquals(batch, hexOf(MemoryReportBatch.encode(report, 3, ref())));
+        assertEquals(report, read(153, batch));
+    }
+
+    @Test
+    void statusFieldsAreRequestedOnlyFromNodesThatHaveThem() throws KryoSerializationException {
+        check.golden(GetReplicaStatus.tagged(ref(), false), 140, REF + "00" + "01" + "0100");
+        assertTrue(OlderPeers.shouldRequestFields(halted(4, 1)));
+        assertFalse(OlderPeers.shouldRequestFields(halted(3, 3)));
+    }
+
+    @Test
+    void theOlderStatusKeepsItsDetailsApart() throws KryoSerializationException {
+        ReplicaStatus all = troubled("The disk\nis full", false);
+        GroupStatus healthy = leading().group();
+
+        assertEquals(
+                Optional.of("The disk\nis full\nFailed entities: 70\na\t\te\nMemory limit: m"), StatusText.encode(all));
+        for (ReplicaStatus status : List.of(
+                all,
+                troubled("another group of this name is running on node b", true),
+                new ReplicaStatus(
+                        healthy,
+                        0,
+                        false,
+                        0,
+                        "",
+                        new FailedEntities(
+                                1, List.of(new FailedEntities.Failure("a\tb\n", "E", "x\r\nFailed entities: 3")))),
+                new ReplicaStatus(healthy, 0, false, 0, "", FailedEntities.NONE, Optional.of("m")))) {
+            assertEquals(status, read(155, hexOf(status)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x\nMemory limit: m", "x\nFailed entities: 3", "another group of this name is running"})
+    void anErrorIsNeverMistakenForOtherDetails(String error) throws KryoSerializationException {
+        ReplicaStatus status = new ReplicaStatus(leading().group().withTrouble(error), 0, false, 0, "");
+
+        ReplicaStatus older = (ReplicaStatus) read(155, hexOf(status));
+
+        assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
+        assertEquals(FailedEntities.NONE, older.failedEntities());
+        assertEquals(Optional.empty(), older.memoryLimit());
+        assertFalse(older.group().nameConflict());
     }
 }

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.protocol;
+package org.uitto.replicated.internal.serialization;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -7,6 +7,8 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.log.Lineage;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.LogLayout;
+import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
 
 /** Writes and reads a lineage, and a page with its origin, as parts of messages. */
 final class LineageSerializer {

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.protocol;
+package org.uitto.replicated.internal.serialization;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;

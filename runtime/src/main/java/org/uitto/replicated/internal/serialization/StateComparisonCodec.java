@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.protocol;
+package org.uitto.replicated.internal.serialization;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -8,6 +8,7 @@ import java.util.List;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;

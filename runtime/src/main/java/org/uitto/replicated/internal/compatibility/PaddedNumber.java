@@ -1,0 +1,61 @@
+package org.uitto.replicated.internal.compatibility;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.log.store.NotedNumber;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+
+/** A varint whose padding, which Uitto 0.1 ignores, holds what 0.2 and 0.3 have added to a message. New data goes into tagged fields. */
+public final class PaddedNumber {
+    private static final int ACCEPTS_CHUNKS = 1;
+    private static final int HAS_LINEAGE = 2;
+
+    /** Only Uitto 0.3 writes it. It implies both other flags. */
+    private static final int ACCEPTS_BATCHES = 4;
+
+    private final NotedNumber number;
+
+    private PaddedNumber(NotedNumber number) {
+        this.number = number;
+    }
+
+    public static void writeWithFlag(Output output, long value, boolean flag) {
+        new NotedNumber(value, flag ? 1 : 0).write(output);
+    }
+
+    public static void writeWithVersion(Output output, long value, int version) {
+        new NotedNumber(value, version - ProtocolVersion.FIRST).write(output);
+    }
+
+    /** Writes the term of {@code info} with the flags {@link #acceptsChunks} and {@link #hasLineage}. */
+    public static void writeTerm(Output output, LeaderInfo info) {
+        int flags =
+                (info.acceptsChunks() ? ACCEPTS_CHUNKS : 0) | (info.lineage().isPresent() ? HAS_LINEAGE : 0);
+        new NotedNumber(info.term(), flags).write(output);
+    }
+
+    public static PaddedNumber read(Input input) {
+        return new PaddedNumber(NotedNumber.read(input));
+    }
+
+    public long value() {
+        return number.value();
+    }
+
+    public boolean flag() {
+        return number.note() > 0;
+    }
+
+    public int version() {
+        return ProtocolVersion.FIRST + number.note();
+    }
+
+    public boolean acceptsChunks() {
+        return (number.note() & (ACCEPTS_CHUNKS | ACCEPTS_BATCHES)) != 0;
+    }
+
+    public boolean hasLineage() {
+        return (number.note() & (HAS_LINEAGE | ACCEPTS_BATCHES)) != 0;
+    }
+}

@@ -1,0 +1,347 @@
+package org.uitto.replicated.internal.serialization;
+
+import java.util.Optional;
+import org.uitto.history.EventPage;
+import org.uitto.kryo.ActorRefSerializer;
+import org.uitto.kryo.KryoLimits;
+import org.uitto.kryo.KryoRegistrar;
+import org.uitto.kryo.KryoRegistrations;
+import org.uitto.log.Lineage;
+import org.uitto.log.NodeId;
+import org.uitto.log.store.LogLayout;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.compatibility.PaddedNumber;
+import org.uitto.replicated.internal.protocol.ErasureProgress;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
+import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
+import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Acknowledgement;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
+import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
+import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
+import org.uitto.replicated.internal.protocol.TaggedFields;
+import org.uitto.replicated.internal.protocol.TaggedStatus;
+
+/**
+ * Registers the Kryo serializers for the messages between proxies and replicas. Named in {@code uitto.kryo.registrars}.
+ */
+public final class ReplicatedKryoRegistrar implements KryoRegistrar {
+    private static final int COMMAND_BATCH =
+            153; // Retired ids: 120, 124 and 141 were the batch, results and status without sessions.
+    private static final int GET_LEADER = 121;
+    private static final int COMMAND_RESULTS = 156;
+    private static final int REQUEST_TRANSFER = 126;
+    private static final int TRANSFER_OUTCOME = 127;
+    private static final int OPEN_SESSION = 150;
+    private static final int SESSION_OPENED = 151;
+    private static final int SESSION_UNKNOWN = 152;
+    private static final int GET_READ_INDEX = 157;
+    private static final int READ_INDEX_REPLY = 158;
+    private static final int READ_BATCH = 159;
+    private static final int READ_RESULTS = 161;
+    private static final int GET_REPLICA_STATUS =
+            140; // Retired ids: 122 and 123 were the first formats of this request and its reply.
+    private static final int REPLICA_STATUS = 155;
+    private static final int TAKE_SNAPSHOT = 142;
+    private static final int SNAPSHOT_OUTCOME = 143;
+    private static final int LEADER_INFO = 144; // Retired id: 125 was its first format.
+    private static final int CHANGE_MEMBERS = 145;
+    private static final int MEMBERSHIP_OUTCOME = 146;
+    private static final int COMPARISON = 162;
+    private static final int GET_EVENTS = 163;
+    private static final int EVENT_PAGE = 164;
+    private static final int SOURCED_PAGE = 169;
+    private static final int GET_ERASURE = 492;
+    private static final int ERASURE_PROGRESS = 493;
+    private static final int REQUEST_ACKNOWLEDGEMENT = 497;
+    private static final int ACKNOWLEDGEMENT = 498;
+    private static final int MEMORY_REPORT = 510;
+    private static final int TAGGED_STATUS = 511;
+
+    /** The tag of a status request. */
+    private static final int WANTS_FIELDS = 1;
+
+    /** Called when the actor system starts. */
+    public ReplicatedKryoRegistrar() {}
+
+    @Override
+    public void register(KryoRegistrations registrations) {
+        ActorRefSerializer refs = registrations.actorRefs();
+        KryoLimits limits = registrations.limits();
+        MessageRegistry messages = new MessageRegistry(registrations);
+        addCommands(messages, refs, limits);
+        addSessions(messages);
+        addReads(messages, refs, limits);
+        addEvents(messages, refs, limits);
+        addStatus(messages, refs, limits);
+        addOperations(messages, refs, limits);
+        addReplicaNotices(messages, limits);
+    }
+
+    private static void addCommands(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {
+        messages.add(
+                CommandBatch.class,
+                COMMAND_BATCH,
+                (output, batch) -> BatchCodec.writeCommands(output, refs, batch),
+                input -> BatchCodec.readCommands(input, refs, limits));
+        messages.add(
+                CommandResults.class,
+                COMMAND_RESULTS,
+                (output, results) -> {
+                    output.writeVarLong(results.appliedIndex(), true);
+                    BatchCodec.writeResults(output, limits, results.results());
+                },
+                input -> {
+                    long index = input.readVarLong(true);
+                    return new CommandResults(BatchCodec.readResults(input, limits), index);
+                });
+        messages.addRef(GetLeader.class, GET_LEADER, GetLeader::replyTo, GetLeader::new);
+        messages.add(
+                LeaderInfo.class,
+                LEADER_INFO,
+                (output, info) -> {
+                    PaddedNumber.writeTerm(output, info);
+                    StatusCodec.writeOptional(output, info.contact());
+                    MembershipCodec.writeStrings(output, limits, info.members());
+                    info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
+                },
+                input -> {
+                    PaddedNumber term = PaddedNumber.read(input);
+                    return new LeaderInfo(
+                            term.value(),
+                            StatusCodec.readOptional(input),
+                            MembershipCodec.readStrings(input, limits),
+                            term.acceptsChunks(),
+                            term.hasLineage() ? Optional.of(LineageSerializer.read(input, limits)) : Optional.empty());
+                });
+    }
+
+    private static void addSessions(MessageRegistry messages) {
+        messages.addRef(OpenSession.class, OPEN_SESSION, OpenSession::proxy, OpenSession::new);
+        messages.add(
+                SessionOpened.class,
+                SESSION_OPENED,
+                (output, opened) -> output.writeVarLong(opened.session(), true),
+                input -> new SessionOpened(input.readVarLong(true)));
+        messages.add(
+                SessionUnknown.class,
+                SESSION_UNKNOWN,
+                (output, unknown) -> output.writeVarLong(unknown.attempt(), true),
+                input -> new SessionUnknown(input.readVarLong(true)));
+        messages.add(
+                RequestAcknowledgement.class,
+                REQUEST_ACKNOWLEDGEMENT,
+                (output, request) -> {
+                    output.writeVarLong(request.term(), true);
+                    output.writeVarLong(request.session(), true);
+                    output.writeVarLong(request.number(), true);
+                    output.writeBoolean(request.holdsEffects());
+                },
+                input -> new RequestAcknowledgement(
+                        input.readVarLong(true),
+                        input.readVarLong(true),
+                        input.readVarLong(true),
+                        input.readBoolean()));
+        messages.add(
+                Acknowledgement.class,
+                ACKNOWLEDGEMENT,
+                (output, acknowledgement) -> {
+                    output.writeVarLong(acknowledgement.session(), true);
+                    output.writeVarLong(acknowledgement.firstUnanswered(), true);
+                },
+                input -> new Acknowledgement(input.readVarLong(true), input.readVarLong(true)));
+    }
+
+    private static void addReads(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {
+        messages.add(
+                GetReadIndex.class,
+                GET_READ_INDEX,
+                (output, query) -> {
+                    refs.writeRef(output, query.proxy());
+                    output.writeVarLong(query.ticket(), true);
+                },
+                input -> new GetReadIndex(refs.readRef(input), input.readVarLong(true)));
+        messages.add(
+                ReadIndexReply.class,
+                READ_INDEX_REPLY,
+                (output, result) -> {
+                    output.writeVarLong(result.ticket(), true);
+                    output.writeVarLong(result.index(), true);
+                },
+                input -> new ReadIndexReply(input.readVarLong(true), input.readVarLong(true)));
+        messages.add(
+                ReadBatch.class,
+                READ_BATCH,
+                (output, batch) -> BatchCodec.writeReads(output, refs, batch),
+                input -> BatchCodec.readReads(input, refs, limits));
+        messages.add(
+                ReadResults.class,
+                READ_RESULTS,
+                (output, read) -> {
+                    boolean hasLineage = read.lineage().isKnown();
+                    PaddedNumber.writeWithFlag(output, read.appliedIndex(), hasLineage);
+                    BatchCodec.writeResults(output, limits, read.results());
+                    if (hasLineage) {
+                        LineageSerializer.write(output, read.lineage());
+                    }
+                },
+                input -> {
+                    PaddedNumber index = PaddedNumber.read(input);
+                    return new ReadResults(
+                            BatchCodec.readResults(input, limits),
+                            index.value(),
+                            index.flag() ? LineageSerializer.read(input, limits) : Lineage.UNKNOWN);
+                });
+    }
+
+    private static void addEvents(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {
+        messages.add(
+                GetEvents.class,
+                GET_EVENTS,
+                (output, query) -> {
+                    PaddedNumber.writeWithFlag(output, query.firstIndex(), query.wantsOrigin());
+                    refs.writeRef(output, query.replyTo());
+                },
+                input -> {
+                    PaddedNumber first = PaddedNumber.read(input);
+                    return new GetEvents(first.value(), refs.readRef(input), first.flag());
+                });
+        messages.add(
+                EventPageWithSender.class,
+                SOURCED_PAGE,
+                LineageSerializer::writePage,
+                input -> LineageSerializer.readPage(input, limits));
+        messages.add(EventPage.class, EVENT_PAGE, (output, page) -> page.write(output), EventPage::read);
+    }
+
+    private static void addStatus(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {
+        messages.add(
+                GetReplicaStatus.class,
+                GET_REPLICA_STATUS,
+                (output, query) -> {
+                    refs.writeRef(output, query.replyTo());
+                    output.writeBoolean(query.withDigest());
+                    new TaggedFields()
+                            .addFlag(WANTS_FIELDS, query.wantsFields())
+                            .writeTrailing(output);
+                },
+                input -> new GetReplicaStatus(
+                        refs.readRef(input),
+                        input.readBoolean(),
+                        TaggedFields.readTrailing(input).flag(WANTS_FIELDS)));
+        messages.add(
+                ReplicaStatus.class,
+                REPLICA_STATUS,
+                (output, status) -> StatusCodec.write(output, limits, status),
+                input -> StatusCodec.read(input, limits));
+        messages.add(
+                TaggedStatus.class,
+                TAGGED_STATUS,
+                (output, tagged) -> StatusCodec.writeTagged(output, limits, tagged.status()),
+                input -> new TaggedStatus(StatusCodec.readTagged(input, limits)));
+        messages.add(
+                ReplicaInput.GetErasure.class,
+                GET_ERASURE,
+                (output, query) -> {
+                    output.writeString(query.entityId());
+                    refs.writeRef(output, query.replyTo());
+                },
+                input -> new ReplicaInput.GetErasure(LogLayout.text(input), refs.readRef(input)));
+        messages.add(
+                ErasureProgress.class,
+                ERASURE_PROGRESS,
+                (output, progress) -> {
+                    output.writeVarLong(progress.appliedIndex(), true);
+                    output.writeVarLong(progress.erasureIndex(), true);
+                    output.writeVarLong(progress.purgedIndex(), true);
+                    output.writeString(progress.activity());
+                },
+                input -> new ErasureProgress(
+                        input.readVarLong(true),
+                        input.readVarLong(true),
+                        input.readVarLong(true),
+                        LogLayout.text(input)));
+    }
+
+    private static void addOperations(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {
+        messages.add(
+                ChangeMembers.class,
+                CHANGE_MEMBERS,
+                (output, request) -> {
+                    MembershipCodec.writeChange(output, limits, request.change());
+                    refs.writeRef(output, request.replyTo());
+                },
+                input -> new ChangeMembers(MembershipCodec.readChange(input, limits), refs.readRef(input)));
+        messages.add(
+                MembershipOutcome.class,
+                MEMBERSHIP_OUTCOME,
+                MembershipCodec::writeOutcome,
+                input -> MembershipCodec.readOutcome(input, limits));
+        messages.addRef(TakeSnapshot.class, TAKE_SNAPSHOT, TakeSnapshot::replyTo, TakeSnapshot::new);
+        messages.add(
+                SnapshotOutcome.class,
+                SNAPSHOT_OUTCOME,
+                (output, outcome) -> {
+                    output.writeString(outcome.result().name());
+                    output.writeVarLong(outcome.index(), true);
+                    StatusCodec.writeOptional(output, outcome.trouble());
+                },
+                input -> new SnapshotOutcome(
+                        LogLayout.valid(() -> SnapshotOutcome.Result.valueOf(LogLayout.text(input))),
+                        input.readVarLong(true),
+                        StatusCodec.readOptional(input)));
+        messages.add(
+                RequestTransfer.class,
+                REQUEST_TRANSFER,
+                (output, request) -> {
+                    StatusCodec.writeOptional(output, request.target().map(NodeId::value));
+                    refs.writeRef(output, request.replyTo());
+                },
+                input -> new RequestTransfer(StatusCodec.readNode(input), refs.readRef(input)));
+        messages.add(
+                TransferOutcome.class,
+                TRANSFER_OUTCOME,
+                (output, outcome) -> {
+                    output.writeString(outcome.result().name());
+                    StatusCodec.writeOptional(output, outcome.leader().map(NodeId::value));
+                },
+                input -> new TransferOutcome(
+                        LogLayout.valid(() -> TransferOutcome.Result.valueOf(LogLayout.text(input))),
+                        StatusCodec.readNode(input)));
+    }
+
+    private static void addReplicaNotices(MessageRegistry messages, KryoLimits limits) {
+        messages.add(
+                Comparison.class,
+                COMPARISON,
+                (output, comparison) -> StateComparisonCodec.write(output, limits, comparison),
+                input -> StateComparisonCodec.read(input, limits));
+        messages.add(
+                MemoryReport.class,
+                MEMORY_REPORT,
+                (output, report) -> {
+                    output.writeString(report.node());
+                    StatusCodec.writeOptional(output, report.limit());
+                    output.writeBoolean(report.isCritical());
+                },
+                input -> new MemoryReport(LogLayout.text(input), StatusCodec.readOptional(input), input.readBoolean()));
+    }
+}

@@ -3,17 +3,18 @@ package org.uitto.laboratory.bank;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.laboratory.demo.Browser;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.tools.web.WebAddress;
 
 /**
@@ -32,27 +33,29 @@ class BankTest {
     /** Bounded only by the test's timeout. */
     private void awaitTransfers() {
         long target = results.toJson().get("transfers").asLong() + TRANSFERS_BETWEEN;
-        while (results.toJson().get("transfers").asLong() < target) {
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+        await().until(() -> results.toJson().get("transfers").asLong() >= target);
     }
 
     @Test
     void everyAuditMatchesTheDepositsAndThePageShowsIt() throws Exception {
-        try (BankRun run = new BankRun(results, true)) {
-            WebAddress page = run.open();
+        BankRun.Plan plan = new BankRun.Plan(Duration.ZERO, Duration.ZERO, true);
+        try (Run nodes = new Run(BankRun.newCluster(plan), results::note)) {
+            nodes.cluster().startAll();
+            BankRun run = new BankRun(nodes, plan, results);
+            run.startWorkload();
             for (int i = 0; i < KILLS; i++) {
                 awaitTransfers();
                 run.killLeader();
             }
             run.moveNodes();
             awaitTransfers();
-            run.finish();
+            run.check();
 
-            assertTrue(results.isOk(), results::verdict);
-            assertTrue(results.verdict().startsWith("verdict: ok money=200000 "), results::verdict);
-            assertTrue(results.toJson().get("moves").asInt() >= 3, results::verdict);
-            checkPage(page);
+            assertTrue(results.verdict().isOk(), results.verdict()::toString);
+            assertTrue(
+                    results.verdict().toString().startsWith("verdict: ok money=200000 "), results.verdict()::toString);
+            assertTrue(results.toJson().get("moves").asInt() >= 3, results.verdict()::toString);
+            checkPage(run.page);
         }
     }
 

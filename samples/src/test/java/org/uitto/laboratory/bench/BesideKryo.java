@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,10 +19,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.internal.run.Latencies;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -171,15 +171,9 @@ final class BesideKryo implements AutoCloseable {
 
     private long countInWindow(Supplier<CompletionStage<Long>> write) throws Exception {
         Latencies<Long> replies = new Latencies<>();
-        ClosedLoopLoadGenerator<Object, Long> loop = new ClosedLoopLoadGenerator<>(client, write, replies);
-        loop.start(IN_FLIGHT);
-        TimeUnit.NANOSECONDS.sleep(WINDOW.toNanos());
-        replies.closed = true;
-        loop.stop().get(2 * ASK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        if (replies.errors.sum() > 0) {
-            throw new IllegalStateException(replies.errors.sum() + " writes failed");
-        }
-        return replies.nanos.getIntervalHistogram().getTotalCount();
+        Latencies.Phase window = replies.measure(client, write, IN_FLIGHT, Latencies.lasting(WINDOW));
+        replies.requireNoFailure();
+        return window.latencyNanos().getTotalCount();
     }
 
     private CompletionStage<Long> writeKryo() {

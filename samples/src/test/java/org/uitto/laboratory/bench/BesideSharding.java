@@ -10,12 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.Histogram;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
-import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.internal.run.Latencies;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.tools.server.LoopbackPorts;
 
@@ -101,7 +99,7 @@ final class BesideSharding implements AutoCloseable {
                 System.out.println(sharding.run(Math.min(entities, ACTIVE_ENTITIES), measuring));
             }
         }
-        try (EntitiesBench bench = new EntitiesBench(entities, 1)) {
+        try (EntitiesBench bench = new EntitiesBench(entities, 1, line -> {})) {
             System.out.println("Uitto: " + bench.measure(warming, measuring));
         }
     }
@@ -116,22 +114,16 @@ final class BesideSharding implements AutoCloseable {
     /** Writes to random entities and returns a summary of throughput and latency. */
     private String run(int entities, Duration duration) throws Exception {
         Latencies<Long> answers = new Latencies<>();
-        ClosedLoopLoadGenerator<Object, Long> loop =
-                new ClosedLoopLoadGenerator<>(client, () -> write(entities), answers);
-        loop.start(IN_FLIGHT);
-        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        answers.closed = true;
-        loop.stop().get(2 * ASK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        Histogram nanos = answers.nanos.getIntervalHistogram();
+        Latencies.Phase phase = answers.measure(client, () -> write(entities), IN_FLIGHT, Latencies.lasting(duration));
         return String.format(
                 Locale.ROOT,
                 "Cluster Sharding on %s, %d entities: writes_per_second=%d, p50_us=%d, p99_us=%d, failed=%d",
                 journal,
                 entities,
-                nanos.getTotalCount() / duration.toSeconds(),
-                nanos.getValueAtPercentile(50) / 1000,
-                nanos.getValueAtPercentile(99) / 1000,
-                answers.errors.sum());
+                phase.perSecond(),
+                phase.micros(50),
+                phase.micros(99),
+                answers.failed());
     }
 
     @Override

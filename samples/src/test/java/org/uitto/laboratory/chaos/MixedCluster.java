@@ -3,13 +3,14 @@ package org.uitto.laboratory.chaos;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.awaitility.core.ConditionTimeoutException;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -102,15 +103,18 @@ final class MixedCluster implements AutoCloseable {
     }
 
     void await(BooleanSupplier condition, String what) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            for (String node : nodes.nodes()) {
-                assertFalse(observer.hasHalted(node), () -> diagnosis("Node " + node + " has halted", what));
-            }
-            if (System.nanoTime() - deadlineNanos > 0) {
-                fail(timeoutDiagnosis(what));
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
+        try {
+            waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> {
+                if (condition.getAsBoolean()) {
+                    return true;
+                }
+                for (String node : nodes.nodes()) {
+                    assertFalse(observer.hasHalted(node), () -> diagnosis("Node " + node + " has halted", what));
+                }
+                return false;
+            });
+        } catch (ConditionTimeoutException e) {
+            fail(timeoutDiagnosis(what), e);
         }
         System.out.printf("[%5.1f s] %s%n", (System.nanoTime() - startNanos) / 1e9, what);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.nio.file.Files;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -207,15 +209,14 @@ class SmallHeapTest {
                     .get());
         }
 
-        private <T> T retried(Callable<T> request) throws Exception {
-            long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-            while (true) {
-                try {
-                    return request.call();
-                } catch (ExecutionException e) {
-                    assertTrue(System.nanoTime() - deadlineNanos < 0, () -> e + "\n" + cluster.lastOutput());
-                    Thread.sleep(100);
-                }
+        private <T> T retried(Callable<T> request) {
+            try {
+                return waitAtMost(TIMEOUT)
+                        .pollInterval(Duration.ofMillis(100))
+                        .ignoreException(ExecutionException.class)
+                        .until(request, reply -> true);
+            } catch (ConditionTimeoutException e) {
+                throw new AssertionError(cluster.lastOutput(), e);
             }
         }
 

@@ -1,6 +1,7 @@
 package org.uitto.laboratory.demo;
 
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.File;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.JavascriptException;
 import org.openqa.selenium.OutputType;
@@ -126,14 +128,12 @@ public final class Browser implements AutoCloseable {
 
     /** Waits for {@code condition}. */
     void await(String what, BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                String page = text("document.body.innerText") + "\nIts console: " + errors();
-                fail("Timed out on " + driver.getCurrentUrl() + " waiting for: " + what + "\nPage text: "
-                        + page.replaceAll("[^\\p{ASCII}]", "?")); // Non-ASCII characters made the test runner hang.
-            }
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+        try {
+            waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(condition::getAsBoolean);
+        } catch (ConditionTimeoutException e) {
+            String page = text("document.body.innerText") + "\nIts console: " + errors();
+            fail("Timed out on " + driver.getCurrentUrl() + " waiting for: " + what + "\nPage text: "
+                    + page.replaceAll("[^\\p{ASCII}]", "?")); // Non-ASCII characters made the test runner hang.
         }
     }
 

@@ -3,20 +3,22 @@ package org.uitto.laboratory.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.laboratory.internal.run.Run;
 
 @Tag("long")
 class QueueRunTest {
     @Test
     void losesAndRepeatsNothingWhenLeadersAreKilled() throws Exception {
-        try (QueueRun run = new QueueRun(new QueueRun.Plan(3, 2, 3), line -> {})) {
-            QueueRun.Outcome outcome = run.run();
+        List<String> lines = new ArrayList<>();
 
-            assertEquals(List.of(), outcome.violations());
-            assertEquals(3, outcome.failovers().size());
-            assertTrue(outcome.checker().done() > 0, outcome::toString);
-        }
+        int exitCode =
+                Run.execute(QueueRun.newCluster(), lines::add, run -> new QueueRun(run, new QueueRun.Plan(3, 2, 3)));
+
+        assertEquals(0, exitCode, lines::toString);
+        assertTrue(lines.get(lines.size() - 1).matches("verdict: ok kills=3 .* done=[1-9].*"), lines::toString);
     }
 }

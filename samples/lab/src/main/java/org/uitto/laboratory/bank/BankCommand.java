@@ -1,11 +1,10 @@
 package org.uitto.laboratory.bank;
 
-import java.io.PrintWriter;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import org.uitto.tools.commandline.ExitCode;
+import java.util.function.Consumer;
+import org.uitto.laboratory.internal.run.Run;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -25,15 +24,11 @@ public final class BankCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "60",
-            description = "How long to keep killing leaders. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--seconds", description = "How long to keep killing leaders. Default: ${DEFAULT-VALUE}.")
     private int seconds = 60;
 
     @Option(
             names = "--kill-every",
-            defaultValue = "10",
             paramLabel = "SECONDS",
             description =
                     "Interval between kills, postponed while a node is down; 0 for no kills. Default: ${DEFAULT-VALUE}.")
@@ -45,15 +40,11 @@ public final class BankCommand implements Callable<Integer> {
                     + " may fail meanwhile.")
     private boolean moves;
 
-    @Option(
-            names = "--accounts",
-            defaultValue = "200",
-            paramLabel = "COUNT",
-            description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--accounts", paramLabel = "COUNT", description = "Default: ${DEFAULT-VALUE}.")
     private int accounts = 200;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
         if (seconds < 1 || killEvery < 0) {
             throw new ParameterException(
                     spec.commandLine(), "--seconds must be 1 or more, and --kill-every 0 or more.");
@@ -63,23 +54,9 @@ public final class BankCommand implements Callable<Integer> {
                     "--accounts: " + accounts + " must be from 2 to " + MAX_ACCOUNTS
                             + ", because all are audited every second. For more, see bench --entities.");
         }
-        PrintWriter out = spec.commandLine().getOut();
-        BankResults results = new BankResults(accounts, line -> {
-            out.println(line);
-            out.flush();
-        });
-        try (BankRun run = new BankRun(results, moves)) {
-            run.open();
-            run.killLeaders(Duration.ofSeconds(seconds), Duration.ofSeconds(killEvery));
-            if (moves) {
-                run.moveNodes();
-            }
-            run.finish();
-        } catch (ExecutionException | TimeoutException e) {
-            out.println("verdict: failed because=\"" + e.getMessage() + "\"");
-            return ExitCode.FAILED;
-        }
-        out.println(results.verdict());
-        return results.isOk() ? ExitCode.OK : ExitCode.FAILED;
+        Consumer<String> out = Run.linesTo(spec.commandLine().getOut());
+        BankRun.Plan plan = new BankRun.Plan(Duration.ofSeconds(seconds), Duration.ofSeconds(killEvery), moves);
+        return Run.execute(
+                BankRun.newCluster(plan), out, run -> new BankRun(run, plan, new BankResults(accounts, out)));
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
+import org.uitto.laboratory.internal.run.Verdict;
 
 /** The observations of a bank run, for its page and its verdict. Thread-safe. */
 final class BankResults {
@@ -119,13 +120,8 @@ final class BankResults {
         return accounts * OPENING_BALANCE;
     }
 
-    synchronized boolean isOk() {
-        return violations.isEmpty() && counts > 0;
-    }
-
-    /** Returns the verdict line, for people and scripts. */
-    synchronized String verdict() {
-        StringBuilder line = new StringBuilder("verdict: " + (isOk() ? "ok" : "violated") + " money=" + money()
+    synchronized Verdict verdict() {
+        StringBuilder line = new StringBuilder("money=" + money()
                 + " counts=" + counts + " transfers=" + transfers + " failed=" + failures + " kills=" + kills
                 + " moves=" + moves);
         latenciesMicros.forEach((during, micros) -> line.append(String.format(
@@ -134,7 +130,7 @@ final class BankResults {
                 during.name().toLowerCase(Locale.ROOT),
                 micros.getValueAtPercentile(99) / 1000,
                 micros.getMaxValue() / 1000)));
-        return violations.isEmpty() ? line.toString() : line + " because=\"" + violations.get(0) + "\"";
+        return new Verdict("violated", line.toString(), counts > 0 ? violations : List.of("no audit was completed"));
     }
 
     /** Returns the data of the page. */

@@ -1,9 +1,7 @@
 package org.uitto.laboratory.bank;
 
-import static org.uitto.laboratory.bank.BankWorkload.TIMEOUT;
-import static org.uitto.laboratory.bank.BankWorkload.await;
+import static org.uitto.laboratory.internal.run.Run.TIMEOUT;
 
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,15 +18,25 @@ import org.uitto.balance.MoveOutcome;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Preset;
+import org.uitto.laboratory.internal.run.Run;
+import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
-import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.operations.BalanceCommand;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 
-/** Runs the bank's nodes, and kills or moves them under load. Used by one thread. */
-final class BankRun implements AutoCloseable {
+/** The preset of the bank: transfers and audits while nodes are killed or moved. Used by one thread. */
+final class BankRun implements Preset {
+    /**
+     * The parameters of a run.
+     *
+     * @param killInterval zero for no kills
+     * @param moves whether nodes join and leave after the kills
+     */
+    record Plan(Duration lasting, Duration killInterval, boolean moves) {}
+
     private static final int GROUPS = 4;
     private static final List<String> JOINING = List.of("d", "e");
     private static final String LEAVING = "a";
@@ -41,30 +49,33 @@ final class BankRun implements AutoCloseable {
      */
     private static final List<String> JAVA_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
+    final WebAddress page = new WebAddress("127.0.0.1", LoopbackPorts.one());
+    private final Plan plan;
     private final BankResults results;
     private final LocalCluster cluster;
     private final ActorSystem<Void> client;
     private final NodeStatuses statuses;
     private final BankWorkload workload;
 
-    /** @param mayMove whether {@link #moveNodes} will be called */
-    BankRun(BankResults results, boolean mayMove) {
+    BankRun(Run run, Plan plan, BankResults results) {
+        this.plan = plan;
         this.results = results;
-        this.cluster = LocalCluster.create(
-                SampleActor.ACCOUNTS,
-                new LocalCluster.Options("uitto.entities.groups = " + GROUPS, JAVA_OPTIONS)
-                        .withJoining(mayMove ? JOINING : List.of()));
-        this.client = ActorSystems.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 120 s")
-                .withFallback(ActorSystems.load(cluster.clientConfig())));
-        this.statuses = new NodeStatuses(client, cluster);
+        this.cluster = run.cluster();
+        this.client = run.startClient("uitto.proxy.give-up-after = 120 s");
+        this.statuses = run.statuses();
         this.workload = new BankWorkload(client, results);
     }
 
-    /** Starts the page, the nodes and the workload, and returns the page's address. */
-    WebAddress open() throws InterruptedException, ExecutionException, TimeoutException {
-        WebAddress page = new WebAddress("127.0.0.1", LoopbackPorts.one());
-        cluster.startAll();
-        await(BankPage.serve(client, page, results, cluster.pages("b") + "/cluster/"));
+    static LocalCluster newCluster(Plan plan) {
+        return LocalCluster.create(
+                SampleActor.ACCOUNTS,
+                new LocalCluster.Options("uitto.entities.groups = " + GROUPS, JAVA_OPTIONS)
+                        .withJoining(plan.moves() ? JOINING : List.of()));
+    }
+
+    @Override
+    public void startWorkload() throws InterruptedException, ExecutionException, TimeoutException {
+        Run.join(BankPage.serve(client, page, results, cluster.pages("b") + "/cluster/"));
         results.note("The accounts are on " + page.url() + "/bank/");
         for (String node : cluster.nodes()) {
             awaitUp(node);
@@ -72,17 +83,20 @@ final class BankRun implements AutoCloseable {
         workload.open();
         results.note(results.accounts() + " accounts in " + GROUPS + " groups on three nodes have "
                 + BankResults.OPENING_BALANCE + " each");
-        return page;
     }
 
-    /** @param interval zero for no kills */
-    void killLeaders(Duration duration, Duration interval) throws InterruptedException, TimeoutException {
-        long endNanos = System.nanoTime() + duration.toNanos();
+    @Override
+    public void injectFaults() throws InterruptedException, ExecutionException, TimeoutException {
+        Duration interval = plan.killInterval();
+        long endNanos = System.nanoTime() + plan.lasting().toNanos();
         while (!interval.isZero() && endNanos - System.nanoTime() > interval.toNanos()) {
             TimeUnit.NANOSECONDS.sleep(interval.toNanos());
             killLeader();
         }
         TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
+        if (plan.moves()) {
+            moveNodes();
+        }
     }
 
     /** Kills the node that leads the most groups, and returns once it has restarted. */
@@ -136,7 +150,7 @@ final class BankRun implements AutoCloseable {
         Balancing balancing = Raft.get(client).operations().balancing();
         long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            BalancePlan plan = await(balancing.plan(goal, REPLY_TIMEOUT));
+            BalancePlan plan = Run.join(balancing.plan(goal, REPLY_TIMEOUT));
             Optional<String> obstacle =
                     plan.obstacle().or(() -> plan.remarks().stream().findFirst());
             if (obstacle.isEmpty() && plan.moves().isEmpty()) {
@@ -154,7 +168,7 @@ final class BankRun implements AutoCloseable {
 
     private void execute(Balancing balancing, BalancePlan.Move move)
             throws InterruptedException, ExecutionException, TimeoutException {
-        MoveOutcome outcome = await(balancing.carryOut(move, TIMEOUT));
+        MoveOutcome outcome = Run.join(balancing.carryOut(move, TIMEOUT));
         if (outcome.result() == MoveOutcome.Result.DONE) {
             results.moved(BalanceCommand.describe(move));
         } else {
@@ -163,14 +177,9 @@ final class BankRun implements AutoCloseable {
         }
     }
 
-    /** Stops the workload after a final audit. */
-    void finish() throws InterruptedException, ExecutionException, TimeoutException {
-        workload.close();
-    }
-
     @Override
-    public void close() {
-        ActorSystems.stop(client);
-        cluster.close();
+    public Verdict check() throws InterruptedException, ExecutionException, TimeoutException {
+        workload.close();
+        return results.verdict();
     }
 }

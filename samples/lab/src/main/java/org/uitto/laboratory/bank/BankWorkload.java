@@ -1,5 +1,7 @@
 package org.uitto.laboratory.bank;
 
+import static org.uitto.laboratory.internal.run.Run.TIMEOUT;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +20,12 @@ import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Teller;
 
 /** The bank's workload: alternates between one second of transfers and an audit of all balances. */
 final class BankWorkload {
-    /** The timeout of every wait. */
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(20);
@@ -67,7 +68,7 @@ final class BankWorkload {
                         new ClosedLoopLoadGenerator<>(client, this::transfer, new Transfers());
                 tellers.start(TELLERS);
                 TimeUnit.NANOSECONDS.sleep(AUDIT_INTERVAL.toNanos());
-                await(tellers.stop());
+                Run.join(tellers.stop());
                 audit();
             } while (!isClosing);
             finished.complete(Done.getInstance());
@@ -115,7 +116,7 @@ final class BankWorkload {
 
     /** Completes all pending transfers, then reads every balance. */
     private void audit() throws InterruptedException, ExecutionException, TimeoutException {
-        await(teller.finishAll());
+        Run.join(teller.finishAll());
         results.counted(askAll(number ->
                 account(number).<Account.State>ask(Account.Look::new, TIMEOUT).thenApply(Account.State::balance)));
     }
@@ -125,7 +126,7 @@ final class BankWorkload {
         List<Long> replies = new ArrayList<>();
         for (CompletionStage<Long> pending :
                 IntStream.range(0, results.accounts()).mapToObj(request).toList()) {
-            replies.add(await(pending));
+            replies.add(Run.join(pending));
         }
         return replies;
     }
@@ -144,9 +145,5 @@ final class BankWorkload {
 
     private int randomAccount() {
         return ThreadLocalRandom.current().nextInt(results.accounts());
-    }
-
-    static <T> T await(CompletionStage<T> stage) throws InterruptedException, ExecutionException, TimeoutException {
-        return stage.toCompletableFuture().get(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
@@ -26,9 +25,11 @@ import org.uitto.laboratory.cluster.LoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.CpuClock;
+import org.uitto.laboratory.internal.run.Latencies;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.Consistency;
-import org.uitto.tools.commandline.ActorSystems;
 
 /** A local cluster and one client that puts it under load. Used by one thread. */
 final class Bench implements AutoCloseable {
@@ -52,48 +53,25 @@ final class Bench implements AutoCloseable {
     }
 
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final LocalCluster cluster;
-    private final ActorSystem<Void> client;
+    private final Run run;
     private final byte[] payload;
-
-    private Bench(LocalCluster cluster, ActorSystem<Void> client, byte[] payload) {
-        this.cluster = cluster;
-        this.client = client;
-        this.payload = payload;
-    }
 
     /**
      * Starts the nodes and waits until they agree on a leader.
      *
      * @param leases whether to enable lease reads; all other settings are the defaults
      */
-    static Bench start(int payloadBytes, boolean leases)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        LocalCluster cluster = LocalCluster.create(
+    Bench(int payloadBytes, boolean leases) throws InterruptedException, TimeoutException {
+        this.cluster = LocalCluster.create(
                 SampleActor.LEDGER,
                 new LocalCluster.Options(leases ? "uitto.raft.lease-reads = on" : "", nodeOptions()));
-        byte[] payload = new byte[payloadBytes];
+        this.run = new Run(cluster, System.err::println);
+        this.payload = new byte[payloadBytes];
         ThreadLocalRandom.current().nextBytes(payload);
-        try {
-            cluster.startAll();
-            ActorSystem<Void> client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
-            Bench bench = new Bench(cluster, client, payload);
-            try {
-                bench.awaitLeader();
-                return bench;
-            } catch (ExecutionException | TimeoutException | RuntimeException | InterruptedException e) {
-                ActorSystems.stop(client);
-                throw e;
-            }
-        } catch (ExecutionException | TimeoutException | RuntimeException | InterruptedException e) {
-            System.err.println(cluster.lastOutput());
-            cluster.close();
-            throw e;
-        }
+        run.startOrClose(SampleActor.LEDGER);
     }
 
     /** Returns the nodes' JVM options: this process's {@code -XX} options, so that all four processes are alike. */
@@ -103,19 +81,8 @@ final class Bench implements AutoCloseable {
         return Stream.concat(own, Stream.of(GcPauses.OPTION)).toList();
     }
 
-    private void awaitLeader() throws InterruptedException, ExecutionException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
-        while (!askReplicas().areComplete()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException(
-                        "the nodes did not elect a leader within " + READY_TIMEOUT.toSeconds() + " s");
-            }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
-        }
-    }
-
     private ReplicaStatuses askReplicas() throws InterruptedException, ExecutionException {
-        return ReplicaStatuses.ask(client, cluster, SampleActor.LEDGER, STATUS_TIMEOUT)
+        return ReplicaStatuses.ask(run.client(), cluster, SampleActor.LEDGER, STATUS_TIMEOUT)
                 .get();
     }
 
@@ -129,7 +96,13 @@ final class Bench implements AutoCloseable {
     Map<Long, Long> runCold(Kind kind, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
         ColdStart coldStart = new ColdStart(System::nanoTime);
-        run(kind, inFlight, duration, new Latencies<>(coldStart::onReply));
+        run(kind, inFlight, duration, new Latencies<>() {
+            @Override
+            public void onReply(long sentNanos, AppendLog.Total reply) {
+                super.onReply(sentNanos, reply);
+                coldStart.onReply();
+            }
+        });
         return coldStart.ratesWithin(duration);
     }
 
@@ -137,34 +110,33 @@ final class Bench implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException {
         LoadGenerator load = load(kind, latencies);
         Duration serverCpuBefore = cluster.cpuTime();
-        Duration clientCpuBefore = ownCpuTime();
+        Duration clientCpuBefore = CpuClock.now();
         Duration gcBefore = GcPauses.of(cluster);
         long diskWritesBefore = askReplicas().diskWrites();
-        long startNanos = System.nanoTime();
-        load.start(inFlight);
-        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        // On a busy machine the first reply may come late, and a measurement needs at least one.
-        while (!latencies.hasResult()) {
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
-        latencies.closed = true;
-        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+        Latencies.Phase phase = latencies.during(() -> {
+            load.start(inFlight);
+            TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+            // On a busy machine the first reply may come late, and a measurement needs at least one.
+            while (latencies.acknowledged() + latencies.failed() == 0) {
+                TimeUnit.MILLISECONDS.sleep(1);
+            }
+        });
         Duration serverCpu = cluster.cpuTime().minus(serverCpuBefore);
-        Duration clientCpu = ownCpuTime().minus(clientCpuBefore);
+        Duration clientCpu = CpuClock.now().minus(clientCpuBefore);
         Duration gcPauses = GcPauses.of(cluster).minus(gcBefore);
         long diskWrites = askReplicas().diskWrites() - diskWritesBefore;
-        load.stop().get(REPLY_TIMEOUT.toSeconds() * 3, TimeUnit.SECONDS);
+        Run.join(load.stop());
         return new Measurement(
                 kind,
                 inFlight,
                 kind == Kind.WRITE || kind == Kind.STREAM ? payload.length : 0,
-                elapsed,
-                latencies.nanos.getIntervalHistogram(),
+                phase.lasted(),
+                phase.latencyNanos(),
                 serverCpu,
                 clientCpu,
                 gcPauses,
                 diskWrites,
-                latencies.errors.sum());
+                latencies.failed());
     }
 
     /** Returns a directory on the disk that holds the nodes' logs. */
@@ -174,10 +146,10 @@ final class Bench implements AutoCloseable {
 
     private LoadGenerator load(Kind kind, ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener)
             throws InterruptedException, ExecutionException, TimeoutException {
-        ActorRef<AppendLog.Command> ledger = Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME);
+        ActorRef<AppendLog.Command> ledger = Raft.get(run.client()).ref(AppendLog.Command.class, AppendLog.NAME);
         return switch (kind) {
             case WRITE -> closedLoop(listener, () -> ask(ledger, replyTo -> new AppendLog.Append(payload, replyTo)));
-            case STREAM -> new StreamLoad(client, ledger, payload, listener);
+            case STREAM -> new StreamLoad(run.client(), ledger, payload, listener);
             case READ -> closedLoop(listener, () -> ask(ledger, AppendLog.Count::new));
             case READ_BY_ANY -> closedLoop(listener, () -> read(Consistency.linearizable()));
             case READ_BY_LEASE -> closedLoop(listener, () -> read(Consistency.lease()));
@@ -188,10 +160,10 @@ final class Bench implements AutoCloseable {
 
     private LoadGenerator pingLoad(ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener)
             throws InterruptedException, ExecutionException, TimeoutException {
-        awaitLeader();
-        String address = cluster.contact(askReplicas().leader().orElseThrow());
-        org.apache.pekko.actor.ActorSystem classic = Adapter.toClassic(client);
-        ActorSelection selection = classic.actorSelection("pekko://" + client.name() + "@" + address + "/user");
+        String address = cluster.contact(run.awaitLeader(SampleActor.LEDGER));
+        org.apache.pekko.actor.ActorSystem classic = Adapter.toClassic(run.client());
+        ActorSelection selection =
+                classic.actorSelection("pekko://" + run.client().name() + "@" + address + "/user");
         org.apache.pekko.actor.ActorRef guardian =
                 selection.resolveOne(REPLY_TIMEOUT).toCompletableFuture().get();
         AppendLog.Total nothing = new AppendLog.Total(0, 0);
@@ -203,25 +175,21 @@ final class Bench implements AutoCloseable {
     private LoadGenerator closedLoop(
             ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener,
             Supplier<CompletionStage<AppendLog.Total>> request) {
-        return new ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total>(client, request, listener);
+        return new ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total>(run.client(), request, listener);
     }
 
     private CompletionStage<AppendLog.Total> ask(
             ActorRef<AppendLog.Command> ledger, Function<ActorRef<AppendLog.Total>, AppendLog.Command> command) {
-        return AskPattern.ask(ledger, command::apply, REPLY_TIMEOUT, client.scheduler());
+        return AskPattern.ask(
+                ledger, command::apply, REPLY_TIMEOUT, run.client().scheduler());
     }
 
     private CompletionStage<AppendLog.Total> read(Consistency consistency) {
-        return Raft.get(client).read(AppendLog.NAME, consistency, AppendLog.Count::new, REPLY_TIMEOUT);
-    }
-
-    private static Duration ownCpuTime() {
-        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+        return Raft.get(run.client()).read(AppendLog.NAME, consistency, AppendLog.Count::new, REPLY_TIMEOUT);
     }
 
     @Override
     public void close() {
-        ActorSystems.stop(client);
-        cluster.close();
+        run.close();
     }
 }

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -102,7 +101,6 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--payload",
-            defaultValue = "100",
             paramLabel = "BYTES",
             description = "The size of a command's payload. Default: ${DEFAULT-VALUE}.")
     private int payload = 100;
@@ -135,7 +133,6 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--entity-groups",
-            defaultValue = "1",
             paramLabel = "COUNT",
             description = "The number of groups over which the --entities are spread. Default: ${DEFAULT-VALUE}.")
     private int entityGroups = 1;
@@ -159,9 +156,11 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException, TimeoutException, IOException {
         check();
         PrintWriter out = spec.commandLine().getOut();
-        Optional<Map<String, Object>> figures = measureAlternative(warmupTime(), measureTime());
-        if (figures.isPresent()) {
-            print(out, figures.get());
+        Benchmark chosen = openAlternative(out);
+        if (chosen != null) {
+            try (chosen) {
+                print(out, chosen.measure(warmupTime(), measureTime()));
+            }
             return ExitCode.OK;
         }
         List<BenchReport.Point> others = beside == null ? List.of() : read(beside);
@@ -183,45 +182,28 @@ public final class BenchCommand implements Callable<Integer> {
         return Duration.ofSeconds(warmup != null ? warmup : alternative.entities > 0 ? 45 : 5);
     }
 
-    private Optional<Map<String, Object>> measureAlternative(Duration warmupTime, Duration measureTime)
-            throws InterruptedException, ExecutionException, TimeoutException, IOException {
+    private @Nullable Benchmark openAlternative(PrintWriter out)
+            throws InterruptedException, TimeoutException, IOException {
         if (alternative.groups > 0) {
-            try (GroupsBench bench = new GroupsBench(alternative.groups)) {
-                return Optional.of(bench.measure(measureTime));
-            }
+            return new GroupsBench(alternative.groups);
         } else if (alternative.entities > 0) {
-            try (EntitiesBench bench = new EntitiesBench(
-                    alternative.entities, entityGroups, spec.commandLine().getErr()::println)) {
-                return Optional.of(bench.measure(warmupTime, measureTime));
-            }
+            return new EntitiesBench(
+                    alternative.entities, entityGroups, spec.commandLine().getErr()::println);
         } else if (alternative.entityGrowth > 0) {
-            try (EntityGrowthBench bench = new EntityGrowthBench(alternative.entityGrowth)) {
-                return Optional.of(
-                        bench.measure(step -> print(spec.commandLine().getOut(), step)));
-            }
+            return new EntityGrowthBench(alternative.entityGrowth, step -> print(out, step));
         } else if (alternative.metrics > 0) {
-            try (MetricsBench bench = new MetricsBench(alternative.metrics)) {
-                return Optional.of(bench.measure(warmupTime, measureTime));
-            }
+            return new MetricsBench(alternative.metrics);
         } else if (alternative.overload > 0) {
-            try (OverloadBench bench = new OverloadBench()) {
-                return Optional.of(bench.measure(warmupTime, measureTime, Duration.ofSeconds(alternative.overload)));
-            }
+            return new OverloadBench(Duration.ofSeconds(alternative.overload));
         } else if (alternative.state > 0) {
-            try (StateBench bench = new StateBench(new StateBench.Size(alternative.state, inFlight.get(0)))) {
-                return Optional.of(bench.measure(measureTime));
-            }
-        } else if (alternative.lone) {
-            try (Bench bench = Bench.start(payload, false)) {
-                return Optional.of(new SingleCommandBench(bench, payload).measure(warmupTime, measureTime));
-            }
+            return new StateBench(new StateBench.Size(alternative.state, inFlight.get(0)));
         }
-        return Optional.empty();
+        return alternative.lone ? new SingleCommandBench(new Bench(payload, false), payload) : null;
     }
 
-    private void print(PrintWriter out, Map<String, Object> figures) throws JsonProcessingException {
+    private void print(PrintWriter out, Map<String, Object> figures) {
         if (json) {
-            out.println(new ObjectMapper().writeValueAsString(figures));
+            out.println(new ObjectMapper().valueToTree(figures).toString());
         } else {
             figures.forEach((name, value) -> out.println(name.replace('_', ' ') + ": " + value));
         }
@@ -242,7 +224,7 @@ public final class BenchCommand implements Callable<Integer> {
         Duration warmupTime = warmupTime();
         ObjectMapper mapper = new ObjectMapper();
         List<Measurement> all = new ArrayList<>();
-        try (Bench bench = Bench.start(payload, reads)) {
+        try (Bench bench = new Bench(payload, reads)) {
             int largest = inFlight.stream().mapToInt(Integer::intValue).max().orElseThrow();
             Duration firstWarmup = warmup == null ? DEFAULT_FIRST_WARMUP : warmupTime.multipliedBy(FIRST_WARMUP_FACTOR);
             Map<Long, Long> coldRates = bench.runCold(kinds.get(0), largest, firstWarmup);

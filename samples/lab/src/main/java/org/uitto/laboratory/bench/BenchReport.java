@@ -10,6 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import org.uitto.laboratory.internal.chart.Axis;
+import org.uitto.laboratory.internal.chart.Chart;
 
 /** A self-contained HTML page with charts of latency against throughput, and the underlying figures. */
 final class BenchReport {
@@ -48,12 +50,8 @@ final class BenchReport {
      */
     record NodeWork(double gcPauseMillis, double fsyncs) {}
 
-    private static final List<String> COLORS =
-            List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#e69f00", "#000000", "#999999");
     private static final int WIDTH = 640;
     private static final int HEIGHT = 320;
-    private static final int LEFT = 60;
-    private static final int TOP = 30;
 
     private final Map<String, List<Point>> curves = new LinkedHashMap<>();
 
@@ -93,11 +91,15 @@ final class BenchReport {
                 .append("<style>body{font-family:sans-serif;margin:2em}table{border-collapse:collapse}")
                 .append("td,th{border:1px solid #bbb;padding:.2em"
                         + " .6em;text-align:right}td:first-child{text-align:left}")
+                .append(Chart.STYLE)
                 .append("</style></head><body>\n<h1>Throughput and latency</h1>\n")
                 .append(
                         "<p>Closed loop: each point is labeled with its number of commands in flight. Both axes are logarithmic.</p>\n");
-        page.append(chart("Median latency, ms", Point::p50Micros));
-        page.append(chart("99th percentile of latency, ms", Point::p99Micros));
+        Axis throughput = Axis.enclosing(all().stream().mapToDouble(Point::perSecond));
+        Chart chart = new Chart(throughput, WIDTH, tick -> Chart.number(tick) + "/s");
+        panel(chart, "Median latency, ms", Point::p50Micros);
+        panel(chart, "99th percentile of latency, ms", Point::p99Micros);
+        page.append(chart.element("role='img'", ""));
         page.append(table()).append("</body></html>\n");
         return page.toString();
     }
@@ -109,7 +111,7 @@ final class BenchReport {
         curves.forEach((curve, points) -> points.forEach(point -> table.append(String.format(
                 Locale.ROOT,
                 "<tr><td>%s</td><td>%d</td><td>%,.0f</td><td>%.2f</td><td>%.2f</td><td>%.2f</td><td>%.2f</td><td>%.2f</td><td>%s</td><td>%s</td></tr>%n",
-                escaped(curve),
+                Chart.escaped(curve),
                 point.inFlight(),
                 point.perSecond(),
                 point.p50Micros() / 1e3,
@@ -122,116 +124,22 @@ final class BenchReport {
         return table.append("</table>\n").toString();
     }
 
-    private String chart(String title, ToDoubleFunction<Point> latencyMicros) {
-        Axis x = Axis.over(all().stream().mapToDouble(Point::perSecond).toArray());
-        Axis y = Axis.over(all().stream()
-                .mapToDouble(latencyMicros)
-                .map(micros -> micros / 1e3)
-                .toArray());
-        StringBuilder svg = new StringBuilder(String.format(
-                Locale.ROOT,
-                "<svg width=\"%d\" height=\"%d\" font-size=\"12\"><text x=\"%d\" y=\"18\""
-                        + " font-weight=\"bold\">%s</text>%n",
-                LEFT + WIDTH + 330,
-                TOP + HEIGHT + 40,
-                LEFT,
-                title));
-        for (double tick : x.ticks()) {
-            double at = LEFT + x.share(tick) * WIDTH;
-            svg.append(gridLine(at, TOP, at, TOP + HEIGHT))
-                    .append(text(at - 20, TOP + HEIGHT + 16, number(tick) + "/s"));
+    private void panel(Chart chart, String title, ToDoubleFunction<Point> latencyMicros) {
+        Map<String, List<Chart.Point>> lines = new LinkedHashMap<>();
+        for (Point point : all()) {
+            String caption = point.inFlight() + " in flight: " + number(point.perSecond(), 0) + "/s";
+            lines.computeIfAbsent(point.curve(), added -> new ArrayList<>())
+                    .add(new Chart.Point(point.perSecond(), latencyMicros.applyAsDouble(point) / 1e3, caption));
         }
-        for (double tick : y.ticks()) {
-            double at = TOP + (1 - y.share(tick)) * HEIGHT;
-            svg.append(gridLine(LEFT, at, LEFT + WIDTH, at)).append(text(8, at + 4, number(tick)));
-        }
-        int number = 0;
-        for (Map.Entry<String, List<Point>> curve : curves.entrySet()) {
-            String color = COLORS.get(number % COLORS.size());
-            StringBuilder line = new StringBuilder();
-            for (Point point : curve.getValue()) {
-                double atX = LEFT + x.share(point.perSecond()) * WIDTH;
-                double atY = TOP + (1 - y.share(latencyMicros.applyAsDouble(point) / 1e3)) * HEIGHT;
-                line.append(String.format(Locale.ROOT, "%.1f,%.1f ", atX, atY));
-                svg.append(String.format(
-                        Locale.ROOT,
-                        "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3.5\" fill=\"%s\"><title>%d in flight:"
-                                + " %,.0f/s</title></circle>%n",
-                        atX,
-                        atY,
-                        color,
-                        point.inFlight(),
-                        point.perSecond()));
-            }
-            svg.append("<polyline fill=\"none\" stroke-width=\"1.5\" stroke=\"" + color + "\" points=\"" + line
-                    + "\"/>\n");
-            svg.append("<g fill=\"" + color + "\">")
-                    .append(text(LEFT + WIDTH + 12, TOP + 14 + 18 * number, escaped(curve.getKey())))
-                    .append("</g>\n");
-            number++;
-        }
-        return svg.append("</svg>\n").toString();
+        Axis millis = Axis.enclosing(all().stream().mapToDouble(latencyMicros).map(micros -> micros / 1e3));
+        chart.lines(title, HEIGHT, millis, lines);
     }
 
     private List<Point> all() {
         return curves.values().stream().flatMap(List::stream).toList();
     }
 
-    private static String gridLine(double x1, double y1, double x2, double y2) {
-        return String.format(
-                Locale.ROOT,
-                "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#ddd\"/>%n",
-                x1,
-                y1,
-                x2,
-                y2);
-    }
-
-    private static String text(double x, double y, String text) {
-        return String.format(Locale.ROOT, "<text x=\"%.1f\" y=\"%.1f\">%s</text>%n", x, y, text);
-    }
-
-    private static String number(double value) {
-        return value >= 1 ? String.format(Locale.ROOT, "%,.0f", value) : Double.toString(value);
-    }
-
     private static String number(double value, int digits) {
         return String.format(Locale.ROOT, "%,." + digits + "f", value);
-    }
-
-    private static String escaped(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
-    }
-
-    /** A logarithmic axis between two powers of ten. */
-    private record Axis(int from, int to) {
-        static Axis over(double[] values) {
-            double min = Double.MAX_VALUE;
-            double max = Double.MIN_NORMAL;
-            for (double value : values) {
-                if (value > 0) {
-                    min = Math.min(min, value);
-                    max = Math.max(max, value);
-                }
-            }
-            if (min > max) {
-                return new Axis(0, 1);
-            }
-            int from = (int) Math.floor(Math.log10(min));
-            return new Axis(from, Math.max(from + 1, (int) Math.ceil(Math.log10(max))));
-        }
-
-        double share(double value) {
-            double at = value > 0 ? Math.log10(value) : from;
-            return Math.min(1, Math.max(0, (at - from) / (to - from)));
-        }
-
-        double[] ticks() {
-            double[] ticks = new double[to - from + 1];
-            for (int i = 0; i < ticks.length; i++) {
-                ticks[i] = Math.pow(10, from + i);
-            }
-            return ticks;
-        }
     }
 }

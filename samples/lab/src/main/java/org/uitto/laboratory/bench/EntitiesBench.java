@@ -15,26 +15,21 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.NodeStatus;
-import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
-import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Latencies;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * Benchmarks many entities against one replicated actor on the same nodes: writes to random and to active entities,
  * memory use, restart time and failover time.
  */
-final class EntitiesBench implements AutoCloseable {
+final class EntitiesBench implements Benchmark {
     private static final Duration REPLY_TIMEOUT = EntityWorkload.REPLY_TIMEOUT;
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -51,20 +46,12 @@ final class EntitiesBench implements AutoCloseable {
             """;
 
     private final int count;
-    private final byte[] payload = new byte[EntityWorkload.PAYLOAD_BYTES];
     private final LocalCluster cluster;
-    private final ActorSystem<Void> client;
-    private final NodeStatuses statuses;
+    private final Run run;
     private final EntityWorkload entities;
-    private final Consumer<String> progress;
 
     /** The groups that must be ready before the measurement starts. */
     private final List<String> groups = new ArrayList<>(List.of(AppendLog.NAME, TextEntity.KEY.group()));
-
-    /** Starts only the client, for a run that reports no progress. */
-    EntitiesBench(int count, int groupCount) {
-        this(count, groupCount, line -> {});
-    }
 
     /**
      * Starts only the client.
@@ -73,15 +60,12 @@ final class EntitiesBench implements AutoCloseable {
      * @param progress receives a line before each phase, because the phases take minutes
      */
     EntitiesBench(int count, int groupCount, Consumer<String> progress) {
-        this.progress = progress;
         this.count = count;
         this.cluster = LocalCluster.create(
                 List.of(SampleActor.LEDGER, SampleActor.LEAVES),
                 new LocalCluster.Options(SETTINGS.formatted(groupCount), javaOptions(count)));
-        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
-        this.statuses = new NodeStatuses(client, cluster);
-        this.entities = new EntityWorkload(client, cluster);
-        ThreadLocalRandom.current().nextBytes(payload);
+        this.run = new Run(cluster, progress);
+        this.entities = new EntityWorkload(run.client(), cluster);
     }
 
     /**
@@ -96,39 +80,40 @@ final class EntitiesBench implements AutoCloseable {
                 GcPauses.OPTION);
     }
 
-    /** Runs the benchmark and returns its figures by name. */
-    Map<String, Object> measure(Duration warmup, Duration measuring)
+    @Override
+    public Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         cluster.startAll();
         awaitReady(cluster.nodes().get(0));
-        ClusterSharding.get(client).groups(TextEntity.KEY, REPLY_TIMEOUT).toCompletableFuture().get().stream()
+        ClusterSharding.get(run.client()).groups(TextEntity.KEY, REPLY_TIMEOUT).toCompletableFuture().get().stream()
                 .skip(1)
                 .forEach(group -> groups.add(group.name()));
         for (String node : cluster.nodes()) {
             awaitReady(node);
         }
 
+        LedgerWrites oneActor = new LedgerWrites(run.client(), REPLY_TIMEOUT);
         Supplier<CompletionStage<Long>> anyEntity =
                 () -> entities.write(ThreadLocalRandom.current().nextInt(count));
         Supplier<CompletionStage<Long>> activeEntity =
                 () -> entities.write(ThreadLocalRandom.current().nextInt(Math.min(count, WARM)));
-        progress.accept("Creating " + count + " entities");
+        run.print("Creating " + count + " entities");
         entities.fillTo(count);
-        progress.accept("Warming up and measuring for about "
+        run.print("Warming up and measuring for about "
                 + warmup.plus(measuring)
                         .plus(measuring.dividedBy(3))
                         .multipliedBy(2)
                         .toSeconds() + " s");
-        interleave(this::append, anyEntity, IN_FLIGHT, warmup);
-        LatencyPair busy = interleave(this::append, anyEntity, IN_FLIGHT, measuring);
-        progress.accept("Writes/s: " + perSecond(busy.other(), measuring) + " to entities, "
+        interleave(oneActor, anyEntity, IN_FLIGHT, warmup);
+        LatencyPair busy = interleave(oneActor, anyEntity, IN_FLIGHT, measuring);
+        run.print("Writes/s: " + perSecond(busy.other(), measuring) + " to entities, "
                 + perSecond(busy.one(), measuring) + " to one actor");
         LatencyPair calm = interleave(activeEntity, anyEntity, FEW_IN_FLIGHT, measuring.dividedBy(3));
 
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put(
                 "entities",
-                ClusterSharding.get(client)
+                ClusterSharding.get(run.client())
                         .count(TextEntity.KEY, REPLY_TIMEOUT)
                         .toCompletableFuture()
                         .get());
@@ -140,16 +125,10 @@ final class EntitiesBench implements AutoCloseable {
         figures.put("heap_mib", heapMebibytes());
         figures.put("warm_p99_us", calm.one().getValueAtPercentile(99) / 1000);
         figures.put("at_rest_p99_us", calm.other().getValueAtPercentile(99) / 1000);
-        progress.accept("Killing and restarting a node " + (KILLS + 1) + " times");
+        run.print("Killing and restarting a node " + (KILLS + 1) + " times");
         figures.put("restart_s", restartSeconds(cluster.nodes().get(0)));
         figures.put("failover_ms", failoverMillis(anyEntity));
         return figures;
-    }
-
-    private CompletionStage<AppendLog.Total> append() {
-        ActorRef<AppendLog.Command> ledger = Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME);
-        return AskPattern.ask(
-                ledger, replyTo -> new AppendLog.Append(payload, replyTo), REPLY_TIMEOUT, client.scheduler());
     }
 
     private static long perSecond(Histogram latencies, Duration elapsed) {
@@ -168,39 +147,19 @@ final class EntitiesBench implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException {
         LatencyPair both = new LatencyPair(new Histogram(3), new Histogram(3));
         for (int round = 0; round < ROUNDS; round++) {
-            both.one().add(run(one, inFlight, duration.dividedBy(ROUNDS)));
-            both.other().add(run(other, inFlight, duration.dividedBy(ROUNDS)));
+            both.one().add(run(one, inFlight, Latencies.lasting(duration.dividedBy(ROUNDS))));
+            both.other().add(run(other, inFlight, Latencies.lasting(duration.dividedBy(ROUNDS))));
         }
         return both;
     }
 
-    /** Runs a workload and returns its latencies in nanoseconds. */
-    private <Reply> Histogram run(Supplier<CompletionStage<Reply>> request, int inFlight, Duration duration)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        return run(request, inFlight, () -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
-    }
-
-    /** An action that runs under load. */
-    private interface UnderLoad {
-        void run() throws InterruptedException;
-    }
-
-    private <Reply> Histogram run(Supplier<CompletionStage<Reply>> request, int inFlight, UnderLoad action)
+    /** Runs a workload during {@code action}, and returns its latencies in nanoseconds. */
+    private <Reply> Histogram run(Supplier<CompletionStage<Reply>> request, int inFlight, Latencies.Action action)
             throws InterruptedException, ExecutionException, TimeoutException {
         Latencies<Reply> latencies = new Latencies<>();
-        ClosedLoopLoadGenerator<Object, Reply> loop = new ClosedLoopLoadGenerator<>(client, request, latencies);
-        loop.start(inFlight);
-        action.run();
-        latencies.closed = true;
-        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
-        requireNoFailure(latencies);
-        return latencies.nanos.getIntervalHistogram();
-    }
-
-    private static void requireNoFailure(Latencies<?> latencies) {
-        if (latencies.errors.sum() > 0) {
-            throw new IllegalStateException(latencies.errors.sum() + " writes failed");
-        }
+        Latencies.Phase phase = latencies.measure(run.client(), request, inFlight, action);
+        latencies.requireNoFailure();
+        return phase.latencyNanos();
     }
 
     /** Returns the largest heap use of any node after a full GC. */
@@ -215,10 +174,10 @@ final class EntitiesBench implements AutoCloseable {
     /** Kills a node and measures the time until it has recovered all entities. */
     private double restartSeconds(String node) throws InterruptedException, TimeoutException {
         cluster.kill(node);
-        long startNanos = System.nanoTime();
+        run.resetClock();
         cluster.start(node);
         awaitReady(node);
-        return Math.round((System.nanoTime() - startNanos) / 1e8) / 10.0;
+        return run.seconds();
     }
 
     /** Returns the maximum command latency while the leader of the first entity group is killed under load. */
@@ -241,7 +200,7 @@ final class EntitiesBench implements AutoCloseable {
 
     private String leader() throws InterruptedException, TimeoutException {
         List<String> leaders = new ArrayList<>();
-        statuses.await(cluster.nodes().get(0), POLL_INTERVAL, READY_TIMEOUT, node -> {
+        run.statuses().await(cluster.nodes().get(0), POLL_INTERVAL, READY_TIMEOUT, node -> {
             replicaOf(TextEntity.KEY.group(), node)
                     .flatMap(replica -> replica.group().leader())
                     .ifPresent(leader -> leaders.add(leader.value()));
@@ -251,14 +210,15 @@ final class EntitiesBench implements AutoCloseable {
     }
 
     private void awaitReady(String node) throws InterruptedException, TimeoutException {
-        statuses.await(
-                node,
-                POLL_INTERVAL,
-                READY_TIMEOUT,
-                status -> groups.stream()
-                        .allMatch(group -> replicaOf(group, status)
-                                .filter(EntitiesBench::isReady)
-                                .isPresent()));
+        run.statuses()
+                .await(
+                        node,
+                        POLL_INTERVAL,
+                        READY_TIMEOUT,
+                        status -> groups.stream()
+                                .allMatch(group -> replicaOf(group, status)
+                                        .filter(EntitiesBench::isReady)
+                                        .isPresent()));
     }
 
     /** Uses the node's status, because a single-group query would compute a checksum of all entities each time. */
@@ -276,7 +236,6 @@ final class EntitiesBench implements AutoCloseable {
 
     @Override
     public void close() {
-        ActorSystems.stop(client);
-        cluster.close();
+        run.close();
     }
 }

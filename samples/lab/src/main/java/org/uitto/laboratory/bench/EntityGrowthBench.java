@@ -9,17 +9,15 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.Raft;
+import java.util.function.Consumer;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.TextEntity;
-import org.uitto.replicated.SnapshotOutcome;
-import org.uitto.tools.commandline.ActorSystems;
 
 /** Measures how the time and memory of one node grow with the number of its entities. */
-final class EntityGrowthBench implements AutoCloseable {
+final class EntityGrowthBench implements Benchmark {
     private static final String NODE = "a";
     private static final int STEPS = 4;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -28,25 +26,22 @@ final class EntityGrowthBench implements AutoCloseable {
     /** Without it, the arrays that the log keeps for reuse would be measured as live. */
     private static final String CLEAR_SOFT_REFERENCES = "-XX:SoftRefLRUPolicyMSPerMB=0";
 
-    /** Receives the figures of each step. */
-    interface StepListener {
-        void onStep(Map<String, Object> figures) throws IOException;
-    }
-
     private final int count;
+    private final Consumer<Map<String, Object>> progress;
     private final LocalCluster cluster;
-    private final ActorSystem<Void> client;
+    private final Run run;
     private final EntityWorkload entities;
 
-    /** Starts only the client. */
-    EntityGrowthBench(int count) {
+    /** Starts only the client. {@code progress} receives the figures of each step. */
+    EntityGrowthBench(int count, Consumer<Map<String, Object>> progress) {
+        this.progress = progress;
         this.count = count;
         List<String> javaOptions = new ArrayList<>(EntitiesBench.javaOptions(count));
         javaOptions.add(CLEAR_SOFT_REFERENCES);
         this.cluster = LocalCluster.create(
                 SampleActor.LEAVES, new LocalCluster.Options("", javaOptions).at(() -> List.of(NODE)));
-        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
-        this.entities = new EntityWorkload(client, cluster);
+        this.run = new Run(cluster, System.err::println);
+        this.entities = new EntityWorkload(run.client(), cluster);
     }
 
     /**
@@ -54,7 +49,8 @@ final class EntityGrowthBench implements AutoCloseable {
      *
      * @return the figures of the restart
      */
-    Map<String, Object> measure(StepListener progress)
+    @Override
+    public Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         cluster.startAll();
         awaitCount();
@@ -62,44 +58,31 @@ final class EntityGrowthBench implements AutoCloseable {
         for (int step = 1; step <= STEPS; step++) {
             Map<String, Object> figures = new LinkedHashMap<>();
             int target = (int) ((long) count * step / STEPS);
-            long startNanos = System.nanoTime();
+            run.resetClock();
             entities.fillTo(target);
             figures.put("entities", target);
-            figures.put("create_s", secondsSince(startNanos));
+            figures.put("create_s", run.seconds());
             figures.put("snapshot_s", snapshotSeconds());
             figures.put("heap_mib", entities.heapMebibytes(NODE));
-            progress.onStep(figures);
+            progress.accept(figures);
         }
         cluster.kill(NODE);
-        long startNanos = System.nanoTime();
+        run.resetClock();
         cluster.start(NODE);
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("entities_after_restart", awaitCount());
-        figures.put("restart_s", secondsSince(startNanos));
+        figures.put("restart_s", run.seconds());
         return figures;
-    }
-
-    private static double secondsSince(long startNanos) {
-        return Math.round((System.nanoTime() - startNanos) / 1e8) / 10.0;
     }
 
     /** Returns the duration of a snapshot, after waiting for one in progress. */
     private double snapshotSeconds() throws InterruptedException, ExecutionException {
         while (true) {
             entities.write(0).toCompletableFuture().get(); // Otherwise there may be nothing new to snapshot.
-            long startNanos = System.nanoTime();
-            SnapshotOutcome outcome = Raft.get(client)
-                    .operations()
-                    .takeSnapshot(TextEntity.KEY.group(), cluster.contact(NODE), TIMEOUT)
-                    .toCompletableFuture()
-                    .get();
-            if (outcome.result() == SnapshotOutcome.Result.TAKEN) {
-                return secondsSince(startNanos);
-            } else if (outcome.result() == SnapshotOutcome.Result.FAILED) {
-                throw new IllegalStateException(
-                        "The snapshot failed: " + outcome.trouble().orElse(""));
+            run.resetClock();
+            if (run.trySnapshot(TextEntity.KEY.group(), NODE).isPresent()) {
+                return run.seconds();
             }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 
@@ -108,7 +91,7 @@ final class EntityGrowthBench implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - deadlineNanos < 0 && cluster.isRunning(NODE)) {
             try {
-                return ClusterSharding.get(client)
+                return ClusterSharding.get(run.client())
                         .count(TextEntity.KEY, Duration.ofSeconds(1))
                         .toCompletableFuture()
                         .get();
@@ -121,7 +104,6 @@ final class EntityGrowthBench implements AutoCloseable {
 
     @Override
     public void close() {
-        ActorSystems.stop(client);
-        cluster.close();
+        run.close();
     }
 }

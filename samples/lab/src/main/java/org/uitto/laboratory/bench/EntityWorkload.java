@@ -65,9 +65,6 @@ final class EntityWorkload {
         AtomicReference<Throwable> firstFailure = new AtomicReference<>();
         ClosedLoopLoadGenerator.Listener<Long> listener = new ClosedLoopLoadGenerator.Listener<>() {
             @Override
-            public void onReply(long sentNanos, Long reply) {}
-
-            @Override
             public void onFailure(long sentNanos, Throwable failure) {
                 firstFailure.compareAndSet(null, failure);
             }

@@ -4,32 +4,23 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.jspecify.annotations.Nullable;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Latencies;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.tools.commandline.ActorSystems;
 
 /** Measures the cost of many groups on three nodes: when idle, when a node restarts, and under load. */
-final class GroupsBench implements AutoCloseable {
+final class GroupsBench implements Benchmark {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /** The settling time per group after startup, mainly for JIT compilation; it is capped at 100 groups. */
@@ -47,40 +38,39 @@ final class GroupsBench implements AutoCloseable {
     private static final int ACTIVE = 100;
     private static final int IN_FLIGHT = 256;
     private static final int IN_FLIGHT_EACH = 64;
-    private static final int PAYLOAD_BYTES = 100;
 
     private final int count;
     private final LocalCluster cluster;
-    private final ActorSystem<Void> client;
-    private final NodeStatuses statuses;
+    private final Run run;
 
     /** Starts only the client. */
     GroupsBench(int count) {
         this.count = count;
         this.cluster = LocalCluster.create(SampleActor.LEDGERS, new LocalCluster.Options(SETTINGS + count, List.of()));
-        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
-        this.statuses = new NodeStatuses(client, cluster);
+        this.run = new Run(cluster, System.err::println);
+        run.startClient(""); // Before the start of the nodes is timed.
     }
 
-    /** Runs the benchmark and returns its figures by name. */
-    Map<String, Object> measure(Duration duration) throws InterruptedException, ExecutionException, TimeoutException {
+    @Override
+    public Map<String, Object> measure(Duration warmup, Duration duration)
+            throws InterruptedException, ExecutionException, TimeoutException {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("groups", count);
-        long startNanos = System.nanoTime();
+        run.resetClock();
         start();
-        figures.put("all_have_leaders_after_s", secondsSince(startNanos));
+        figures.put("all_have_leaders_after_s", run.seconds());
         for (String node : cluster.nodes()) {
             awaitAll(node, replica -> replica.group().quiescent());
         }
-        figures.put("all_are_quiescent_after_s", secondsSince(startNanos));
+        figures.put("all_are_quiescent_after_s", run.seconds());
         TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos() * Math.min(count, MAX_SETTLING_GROUPS));
         figures.put("idle_cpu_percent_of_a_core_per_node", idlePercent(duration));
         String node = cluster.nodes().get(cluster.nodes().size() - 1);
         cluster.stopAndWait(node);
-        long restartNanos = System.nanoTime();
+        run.resetClock();
         cluster.start(node);
         awaitAll(node, GroupsBench::hasLeader);
-        figures.put("restart_of_a_node_s", secondsSince(restartNanos));
+        figures.put("restart_of_a_node_s", run.seconds());
         int active = Math.min(ACTIVE, count);
 
         perSecond(1, IN_FLIGHT, duration); // To warm up.
@@ -102,18 +92,14 @@ final class GroupsBench implements AutoCloseable {
         }
     }
 
-    private static double secondsSince(long nanos) {
-        return Math.round((System.nanoTime() - nanos) / 1e8) / 10.0;
-    }
-
     /**
      * Waits until all groups of {@code node} satisfy {@code condition}. Polls only the last group at first, because
      * reporting on 1,000 groups slows down a starting node.
      */
     private void awaitAll(String node, Predicate<ReplicaStatus> condition)
             throws InterruptedException, TimeoutException {
-        statuses.await(node, AppendLog.NAME + "-" + (count - 1), POLL_INTERVAL, READY_TIMEOUT, condition);
-        statuses.await(node, POLL_INTERVAL, READY_TIMEOUT, status -> areAll(status, condition));
+        run.statuses().await(node, AppendLog.NAME + "-" + (count - 1), POLL_INTERVAL, READY_TIMEOUT, condition);
+        run.statuses().await(node, POLL_INTERVAL, READY_TIMEOUT, status -> areAll(status, condition));
     }
 
     private boolean areAll(NodeStatus status, Predicate<ReplicaStatus> condition) {
@@ -140,53 +126,18 @@ final class GroupsBench implements AutoCloseable {
      */
     long perSecond(int active, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
-        byte[] payload = new byte[PAYLOAD_BYTES];
         List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(0, active)
-                .mapToObj(i -> Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME + "-" + i))
+                .mapToObj(i -> Raft.get(run.client()).ref(AppendLog.Command.class, AppendLog.NAME + "-" + i))
                 .toList();
-        AtomicInteger next = new AtomicInteger();
-        Supplier<CompletionStage<AppendLog.Total>> request = () -> AskPattern.ask(
-                ledgers.get(Math.floorMod(next.getAndIncrement(), active)),
-                replyTo -> new AppendLog.Append(payload, replyTo),
-                REPLY_TIMEOUT,
-                client.scheduler());
-        ReplyCounter counter = new ReplyCounter();
-        ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total> loop =
-                new ClosedLoopLoadGenerator<>(client, request, counter);
-        long startNanos = System.nanoTime();
-        loop.start(inFlight);
-        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        long perSecond = Math.round(counter.replies.sum() / ((System.nanoTime() - startNanos) / 1e9));
-        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
-        if (counter.failures.sum() > 0) {
-            throw new IllegalStateException(
-                    counter.failures.sum() + " writes failed: " + counter.firstFailure.get(),
-                    counter.firstFailure.get());
-        }
-        return perSecond;
+        Latencies<AppendLog.Total> latencies = new Latencies<>();
+        LedgerWrites writes = new LedgerWrites(run.client(), ledgers, REPLY_TIMEOUT);
+        Latencies.Phase phase = latencies.measure(run.client(), writes, inFlight, Latencies.lasting(duration));
+        latencies.requireNoFailure();
+        return phase.perSecond();
     }
 
     @Override
     public void close() {
-        ActorSystems.stop(client);
-        cluster.close();
-    }
-
-    /** Counts replies and failures. */
-    private static final class ReplyCounter implements ClosedLoopLoadGenerator.Listener<AppendLog.Total> {
-        private final LongAdder replies = new LongAdder();
-        private final LongAdder failures = new LongAdder();
-        private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
-
-        @Override
-        public void onReply(long sentNanos, AppendLog.Total reply) {
-            replies.increment();
-        }
-
-        @Override
-        public void onFailure(long sentNanos, Throwable failure) {
-            failures.increment();
-            firstFailure.compareAndSet(null, failure);
-        }
+        run.close();
     }
 }

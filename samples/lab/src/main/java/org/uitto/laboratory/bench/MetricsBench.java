@@ -1,5 +1,6 @@
 package org.uitto.laboratory.bench;
 
+import com.google.common.math.Quantiles;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -10,25 +11,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.cluster.LoadGenerator;
+import org.uitto.laboratory.internal.Folders;
+import org.uitto.laboratory.internal.run.Latencies;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.role.GroupStatus.Role;
@@ -39,11 +38,10 @@ import org.uitto.tools.server.LoopbackPorts;
  * Measures the overhead of metrics: a single in-process node handles writes alternately with and without meters, which
  * are scraped periodically. Used by one thread.
  */
-final class MetricsBench implements AutoCloseable {
+final class MetricsBench implements Benchmark {
     private static final int ROUNDS = 8;
     private static final int IN_FLIGHT = 256;
     private static final int ACTIVE = 100;
-    private static final int PAYLOAD_BYTES = 100;
     private static final Duration SETTLING = Duration.ofSeconds(3);
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(4);
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
@@ -53,7 +51,7 @@ final class MetricsBench implements AutoCloseable {
     private final ActorSystem<Void> node;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Double> scrapeMillis = new ArrayList<>();
-    private final LongAdder replies = new LongAdder();
+    private final Latencies<AppendLog.Total> replies = new Latencies<>();
 
     /** Starts the node, for {@code count} groups. */
     MetricsBench(int count) throws IOException {
@@ -74,20 +72,16 @@ final class MetricsBench implements AutoCloseable {
                 Behaviors.<Void>empty());
     }
 
-    /** Runs the benchmark and returns its figures by name. */
-    Map<String, Object> measure(Duration warmup, Duration measuring)
+    @Override
+    public Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         Raft raft = Raft.get(node);
         List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(0, count)
                 .mapToObj(i -> raft.start(ReplicatedActor.of(AppendLog.NAME + "-" + i, AppendLog::new)))
                 .toList();
         awaitLeaders(raft);
-        byte[] payload = new byte[PAYLOAD_BYTES];
-        AtomicInteger next = new AtomicInteger();
-        ClosedLoopLoadGenerator<AppendLog.Command, AppendLog.Total> loop = new ClosedLoopLoadGenerator<>(
-                node,
-                () -> append(ledgers.get(Math.floorMod(next.getAndIncrement(), Math.min(ACTIVE, count))), payload),
-                new ReplyCounter());
+        LedgerWrites writes = new LedgerWrites(node, ledgers.subList(0, Math.min(ACTIVE, count)), REPLY_TIMEOUT);
+        LoadGenerator loop = new ClosedLoopLoadGenerator<>(node, writes, replies);
         loop.start(IN_FLIGHT);
         TimeUnit.NANOSECONDS.sleep(warmup.toNanos());
         perSecond(measuring, true); // Warm up the scraping code.
@@ -100,7 +94,8 @@ final class MetricsBench implements AutoCloseable {
             without += (isFirstWith ? other : one) / ROUNDS;
             losses.add(100 * (1 - (isFirstWith ? one / other : other / one)));
         }
-        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
+        Run.join(loop.stop());
+        replies.requireNoFailure();
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("groups", count);
         figures.put("writes_per_second_without_meters", Math.round(without));
@@ -116,9 +111,7 @@ final class MetricsBench implements AutoCloseable {
 
     /** The median is used because background load distorts single rounds. */
     private static double median(List<Double> values) {
-        List<Double> sorted = values.stream().sorted().toList();
-        int middle = sorted.size() / 2;
-        return rounded(sorted.size() % 2 == 0 ? (sorted.get(middle - 1) + sorted.get(middle)) / 2 : sorted.get(middle));
+        return rounded(Quantiles.median().compute(values));
     }
 
     private static double rounded(double value) {
@@ -132,15 +125,10 @@ final class MetricsBench implements AutoCloseable {
         }
     }
 
-    private CompletionStage<AppendLog.Total> append(ActorRef<AppendLog.Command> ledger, byte[] payload) {
-        return AskPattern.ask(
-                ledger, replyTo -> new AppendLog.Append(payload, replyTo), REPLY_TIMEOUT, node.scheduler());
-    }
-
     private double perSecond(Duration measuring, boolean withMeters) throws InterruptedException, IOException {
         UittoMetrics metrics = withMeters ? UittoMetrics.bind(node, registry) : null;
         TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
-        long before = replies.sum();
+        long before = replies.acknowledged();
         long startNanos = System.nanoTime();
         long endNanos = startNanos + measuring.toNanos();
         for (long left = measuring.toNanos(); left > 0; left = endNanos - System.nanoTime()) {
@@ -149,7 +137,7 @@ final class MetricsBench implements AutoCloseable {
                 scrape();
             }
         }
-        double perSecond = (replies.sum() - before) / ((System.nanoTime() - startNanos) / 1e9);
+        double perSecond = (replies.acknowledged() - before) / ((System.nanoTime() - startNanos) / 1e9);
         if (metrics != null) {
             metrics.close();
             while (!registry.getMeters().isEmpty()) {
@@ -168,23 +156,6 @@ final class MetricsBench implements AutoCloseable {
     @Override
     public void close() {
         ActorSystems.stop(node);
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> file.toFile().delete());
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private final class ReplyCounter implements ClosedLoopLoadGenerator.Listener<AppendLog.Total> {
-        @Override
-        public void onReply(long sentNanos, AppendLog.Total reply) {
-            replies.increment();
-        }
-
-        @Override
-        public void onFailure(long sentNanos, Throwable failure) {
-            throw new IllegalStateException(failure);
-        }
+        Folders.delete(folder);
     }
 }

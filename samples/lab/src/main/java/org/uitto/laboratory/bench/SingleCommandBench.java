@@ -13,7 +13,7 @@ import org.uitto.laboratory.journalbench.FsyncBaseline;
  * Compares the latency of a single command in flight with its lower bound: a round trip from client to leader, one from
  * leader to follower, and an fsync. Each part is measured separately, interleaved with the commands.
  */
-final class SingleCommandBench {
+final class SingleCommandBench implements Benchmark {
     private static final int ROUNDS = 3;
     private static final int ROUND_TRIPS = 2;
     private static final int FIRST_WARMUP_FACTOR = 3;
@@ -24,14 +24,14 @@ final class SingleCommandBench {
     private final Histogram roundTrips = new Histogram(3);
     private final Histogram fsyncs = new Histogram(3);
 
-    /** @param bench with payloads of {@code payloadBytes} */
+    /** Takes ownership of {@code bench}, which has payloads of {@code payloadBytes}. */
     SingleCommandBench(Bench bench, int payloadBytes) {
         this.bench = bench;
         this.payloadBytes = payloadBytes;
     }
 
-    /** Runs the benchmark and returns its figures by name. */
-    Map<String, Object> measure(Duration warmup, Duration measuring)
+    @Override
+    public Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         bench.run(Bench.Kind.WRITE, 1, warmup.multipliedBy(FIRST_WARMUP_FACTOR));
         bench.run(Bench.Kind.PING, 1, warmup);
@@ -59,5 +59,10 @@ final class SingleCommandBench {
 
     private static double micros(Histogram nanos, double percentile) {
         return nanos.getValueAtPercentile(percentile) / 1e3;
+    }
+
+    @Override
+    public void close() {
+        bench.close();
     }
 }

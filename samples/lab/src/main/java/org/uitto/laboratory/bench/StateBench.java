@@ -5,36 +5,33 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.cluster.LoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Latencies;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.LargeStore;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.role.GroupStatus;
-import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * Measures the latency of small writes while a large state is snapshotted, and while a lagging follower installs a
  * snapshot. Each phase is measured from start to finish, however long it takes.
  */
-final class StateBench implements AutoCloseable {
+final class StateBench implements Benchmark {
     /** The size of the state, and the number of small writes in flight. */
     record Size(int mebibytes, int inFlight) {}
 
@@ -55,10 +52,9 @@ final class StateBench implements AutoCloseable {
     private final Size size;
     private final String heap;
     private final LocalCluster cluster;
-    private final ActorSystem<Void> client;
-    private final NodeStatuses statuses;
+    private final Run run;
     private final ActorRef<LargeStore.Command> store;
-    private final Writes writes = new Writes();
+    private final Latencies<LargeStore.Held> writes = new Latencies<>();
 
     /** Starts only the client. */
     StateBench(Size size) {
@@ -68,26 +64,25 @@ final class StateBench implements AutoCloseable {
                 uitto.snapshot.retained-log-bytes = %d
                 """.formatted(RETAINED_BYTES);
         this.cluster = LocalCluster.create(SampleActor.HOARD, new LocalCluster.Options(settings, List.of(heap)));
-        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
-        this.statuses = new NodeStatuses(client, cluster);
-        this.store = Raft.get(client).ref(LargeStore.Command.class, LargeStore.NAME);
+        this.run = new Run(cluster, System.err::println);
+        this.store = Raft.get(run.client()).ref(LargeStore.Command.class, LargeStore.NAME);
     }
 
-    /** Runs the benchmark and returns its figures by name. */
-    Map<String, Object> measure(Duration duration) throws InterruptedException, ExecutionException, TimeoutException {
+    @Override
+    public Map<String, Object> measure(Duration warmup, Duration duration)
+            throws InterruptedException, ExecutionException, TimeoutException {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("state_mib", size.mebibytes());
         figures.put("in_flight", size.inFlight());
         figures.put("node_heap", heap);
         cluster.startAll();
         fill();
-        ClosedLoopLoadGenerator<LargeStore.Command, LargeStore.Held> loop =
-                new ClosedLoopLoadGenerator<>(client, this::writeSmall, writes);
+        LoadGenerator loop = new ClosedLoopLoadGenerator<>(run.client(), this::writeSmall, writes);
         loop.start(size.inFlight());
         snapshotsEverywhere(); // Shortens the log, and warms up.
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        double plain = phase(figures, "plain", () -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
-        double during = phase(figures, "snapshot", () -> {
+        long plain = phase(figures, "plain", () -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
+        long during = phase(figures, "snapshot", () -> {
             for (int round = 0; round < ROUNDS; round++) {
                 snapshotsEverywhere();
             }
@@ -96,45 +91,34 @@ final class StateBench implements AutoCloseable {
         long snapshotIndex = leaveBehind(follower);
         cluster.start(follower);
         await(follower, status -> true);
-        double installing = phase(
+        long installing = phase(
                 figures,
                 "installation",
                 () -> await(
                         follower,
                         status ->
                                 status.group().log().snapshot().isPresent() && status.appliedIndex() >= snapshotIndex));
-        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
+        Run.join(loop.stop());
         figures.put("snapshot_p99_to_plain", ratio(during, plain));
         figures.put("installation_p99_to_plain", ratio(installing, plain));
-        figures.put("failed_writes", writes.failures.sum());
+        figures.put("failed_writes", writes.failed());
         return figures;
     }
 
-    private static double ratio(double figure, double toFigure) {
-        return Math.round(100 * figure / toFigure) / 100.0;
-    }
-
-    /** The action of one phase. */
-    @FunctionalInterface
-    private interface PhaseAction {
-        void run() throws InterruptedException, ExecutionException, TimeoutException;
+    private static double ratio(long figure, long toFigure) {
+        return Math.round(100.0 * figure / toFigure) / 100.0;
     }
 
     /** Records the write latencies during {@code action}, and returns their 99th percentile. */
-    private double phase(Map<String, Object> figures, String name, PhaseAction action)
+    private long phase(Map<String, Object> figures, String name, Latencies.Action action)
             throws InterruptedException, ExecutionException, TimeoutException {
-        writes.next();
-        long startNanos = System.nanoTime();
-        action.run();
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
-        Histogram nanos = writes.next();
-        double p99 = nanos.getValueAtPercentile(99);
-        figures.put(name + "_s", Math.round(seconds * 10) / 10.0);
-        figures.put(name + "_writes_per_second", Math.round(nanos.getTotalCount() / seconds));
-        figures.put(name + "_p50_us", Math.round(nanos.getValueAtPercentile(50) / 1e3));
-        figures.put(name + "_p99_us", Math.round(p99 / 1e3));
-        figures.put(name + "_max_us", Math.round(nanos.getMaxValue() / 1e3));
-        return p99;
+        Latencies.Phase phase = writes.during(action);
+        figures.put(name + "_s", Math.round(phase.seconds() * 10) / 10.0);
+        figures.put(name + "_writes_per_second", phase.perSecond());
+        figures.put(name + "_p50_us", phase.micros(50));
+        figures.put(name + "_p99_us", phase.micros(99));
+        figures.put(name + "_max_us", phase.micros(100));
+        return phase.micros(99);
     }
 
     /** Writes blobs in order until the state has its target size. */
@@ -161,7 +145,10 @@ final class StateBench implements AutoCloseable {
 
     private CompletionStage<LargeStore.Held> put(int blob, byte[] bytes) {
         return AskPattern.ask(
-                store, replyTo -> new LargeStore.Keep(blob, bytes, replyTo), REPLY_TIMEOUT, client.scheduler());
+                store,
+                replyTo -> new LargeStore.Keep(blob, bytes, replyTo),
+                REPLY_TIMEOUT,
+                run.client().scheduler());
     }
 
     /** Overwrites one extra blob after the large ones. */
@@ -183,17 +170,10 @@ final class StateBench implements AutoCloseable {
     /** Takes a snapshot and returns its index. */
     private long snapshot(String node) throws InterruptedException, ExecutionException {
         while (true) {
-            SnapshotOutcome outcome = Raft.get(client)
-                    .operations()
-                    .takeSnapshot(LargeStore.NAME, cluster.contact(node), READY_TIMEOUT)
-                    .toCompletableFuture()
-                    .get();
-            if (outcome.result() == SnapshotOutcome.Result.TAKEN) {
-                return outcome.index();
-            } else if (outcome.result() == SnapshotOutcome.Result.FAILED) {
-                throw new IllegalStateException("node " + node + " failed to take a snapshot: " + outcome);
+            OptionalLong index = run.trySnapshot(LargeStore.NAME, node);
+            if (index.isPresent()) {
+                return index.getAsLong();
             }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos()); // An automatic snapshot is in progress.
         }
     }
 
@@ -222,7 +202,7 @@ final class StateBench implements AutoCloseable {
     }
 
     private Optional<ReplicaStatus> statusOf(String node) throws InterruptedException {
-        return statuses.of(node).flatMap(StateBench::replica);
+        return run.statuses().of(node).flatMap(StateBench::replica);
     }
 
     private static Optional<ReplicaStatus> replica(NodeStatus node) {
@@ -230,37 +210,16 @@ final class StateBench implements AutoCloseable {
     }
 
     private void await(String node, Predicate<ReplicaStatus> condition) throws InterruptedException, TimeoutException {
-        statuses.await(
-                node,
-                POLL_INTERVAL,
-                READY_TIMEOUT,
-                status -> replica(status).filter(condition).isPresent());
+        run.statuses()
+                .await(
+                        node,
+                        POLL_INTERVAL,
+                        READY_TIMEOUT,
+                        status -> replica(status).filter(condition).isPresent());
     }
 
     @Override
     public void close() {
-        ActorSystems.stop(client);
-        cluster.close();
-    }
-
-    /** Records write latencies. */
-    private static final class Writes implements ClosedLoopLoadGenerator.Listener<LargeStore.Held> {
-        private final Recorder nanos = new Recorder(3);
-        private final LongAdder failures = new LongAdder();
-
-        @Override
-        public void onReply(long sentNanos, LargeStore.Held reply) {
-            nanos.recordValue(System.nanoTime() - sentNanos);
-        }
-
-        @Override
-        public void onFailure(long sentNanos, Throwable failure) {
-            failures.increment();
-        }
-
-        /** Returns the latencies since the last call. */
-        Histogram next() {
-            return nanos.getIntervalHistogram();
-        }
+        run.close();
     }
 }

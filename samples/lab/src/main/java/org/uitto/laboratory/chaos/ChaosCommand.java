@@ -13,8 +13,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.nemesis.Nemesis;
-import org.uitto.tools.commandline.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,7 +57,6 @@ public final class ChaosCommand implements Callable<Integer> {
 
     @Option(
             names = "--nodes",
-            defaultValue = "3",
             paramLabel = "3|5",
             completionCandidates = ClusterSizes.class,
             description = "The number of nodes. Default: 3.")
@@ -116,23 +115,19 @@ public final class ChaosCommand implements Callable<Integer> {
                 etcd ? SampleActor.ETCD : redis ? SampleActor.REDIS : SampleActor.KV,
                 Optional.ofNullable(seed)
                         .orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000)));
-        RunOutcome outcome = new ChaosRun(plan, line -> {
-                    out.println(line);
-                    out.flush();
-                })
-                .run();
-        out.println("faults: " + outcome.faultCounts());
-        outcome.checks()
-                .forEach(check ->
-                        out.println((check.isOk() ? "ok: " : "VIOLATED: ") + check.name() + ": " + check.detail()));
+        return ChaosRun.execute(plan, Run.linesTo(out), this::write);
+    }
+
+    private void write(RunOutcome outcome) throws IOException {
         if (history != null) {
             StoreHistory.write(history, outcome.store());
         }
         if (report != null) {
             Files.writeString(report, ReportPage.of(outcome));
         }
-        spec.commandLine().getOut().println(json ? outcome.json() : outcome.verdict());
-        return outcome.isOk() ? ExitCode.OK : ExitCode.FAILED;
+        if (json) {
+            spec.commandLine().getOut().println(outcome.json());
+        }
     }
 
     /** Checks before the run that the directory of an output file exists. */

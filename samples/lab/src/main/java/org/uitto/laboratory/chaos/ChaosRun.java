@@ -1,5 +1,6 @@
 package org.uitto.laboratory.chaos;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -9,10 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.Polling;
+import org.uitto.laboratory.internal.run.Preset;
+import org.uitto.laboratory.internal.run.Run;
+import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.laboratory.nemesis.ActiveFault;
 import org.uitto.laboratory.nemesis.Fault;
 import org.uitto.laboratory.nemesis.Nemesis;
@@ -21,8 +27,8 @@ import org.uitto.laboratory.nemesis.Schedule;
 import org.uitto.laboratory.nemesis.Testbed;
 import org.uitto.tools.commandline.SettingsRefused;
 
-/** One run of the chaos command. Used by one thread. */
-final class ChaosRun {
+/** The preset of the chaos command: seeded rounds of faults, and checks of the recorded histories. */
+final class ChaosRun implements Preset {
     /**
      * The parameters of a run.
      *
@@ -35,6 +41,10 @@ final class ChaosRun {
     record Plan(Duration lasting, List<Nemesis> nemeses, int nodeCount, SampleActor store, long seed) {
         Plan {
             nemeses = List.copyOf(nemeses);
+        }
+
+        List<SampleActor> actors() {
+            return List.of(store, SampleActor.COUNTER);
         }
     }
 
@@ -51,94 +61,100 @@ final class ChaosRun {
     private static final String FOR_REDIS = "include required(classpath(\"redis-node.conf\"))\n";
     private static final List<String> JAVA_OPTIONS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
-    private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    /** Writes the output files of a run. */
+    interface Reporter {
+        void write(RunOutcome outcome) throws IOException;
+    }
+
+    private final Run run;
     private final Plan plan;
-    private final Consumer<String> out;
-    private final Map<Nemesis, String> skipped = new EnumMap<>(Nemesis.class);
+    private final Testbed testbed;
+    private final Reporter reporter;
+    private final ServiceClients clients;
+    private final WorkloadClientThreads load;
+    private final OrderWorkload pipelined;
+    private final ClusterObserver monitor;
+    private final List<Nemesis> possible;
+    private final Map<Nemesis, String> skipped;
     private final List<FaultRecord> faults = new ArrayList<>();
     private final long startNanos = System.nanoTime();
-    private Optional<ClusterObserver> observer = Optional.empty();
-    private Optional<NodeAdminRequests> operator = Optional.empty();
     private Optional<String> stall = Optional.empty();
+    private Optional<RunOutcome> outcome = Optional.empty();
 
-    /** @param out receives progress lines */
-    ChaosRun(Plan plan, Consumer<String> out) {
+    private ChaosRun(Run run, Plan plan, Testbed testbed, Map<Nemesis, String> skipped, Reporter reporter) {
+        this.run = run;
         this.plan = plan;
-        this.out = out;
+        this.testbed = testbed;
+        this.reporter = reporter;
+        this.skipped = skipped;
+        this.possible = plan.nemeses().stream()
+                .filter(nemesis -> !skipped.containsKey(nemesis))
+                .toList();
+        this.clients = ServiceClients.of(plan.store(), run.cluster());
+        this.load = new WorkloadClientThreads(run.cluster().clientConfig(), startNanos, clients::access);
+        this.pipelined = new OrderWorkload(load.system());
+        this.monitor = new ClusterObserver(plan.actors(), run.cluster(), load.system(), startNanos);
     }
 
     /**
-     * Runs the plan.
+     * Runs {@code plan} and returns the exit code.
      *
      * @throws SettingsRefused if this machine supports none of the nemeses
      */
-    RunOutcome run() throws InterruptedException {
-        LocalCluster.Options options = new LocalCluster.Options(
-                plan.store() == SampleActor.REDIS ? FOR_REDIS + SETTINGS : SETTINGS, JAVA_OPTIONS);
-        List<SampleActor> actors = List.of(plan.store(), SampleActor.COUNTER);
-        try (Testbed testbed = Testbed.open(
-                NODES.subList(0, plan.nodeCount()), EnumSet.copyOf(plan.nemeses()), actors, options, () -> operator)) {
-            List<Nemesis> possible = possible(testbed);
-            testbed.nodes().forEach(testbed::start);
-            try (ServiceClients clients = ServiceClients.of(plan.store(), testbed.cluster());
-                    WorkloadClientThreads load =
-                            new WorkloadClientThreads(testbed.cluster().clientConfig(), startNanos, clients::access);
-                    ClusterObserver monitor =
-                            new ClusterObserver(actors, testbed.cluster(), load.system(), startNanos)) {
-                observer = Optional.of(monitor);
-                operator = Optional.of(new MembershipChanger(testbed.cluster(), load.system(), monitor));
-                return run(testbed, clients, load, monitor, possible);
-            }
-        }
-    }
-
-    private List<Nemesis> possible(Testbed testbed) {
-        List<Nemesis> possible = new ArrayList<>();
-        for (Nemesis nemesis : plan.nemeses()) {
-            testbed.missing(nemesis)
-                    .ifPresentOrElse(reason -> skipped.put(nemesis, reason), () -> possible.add(nemesis));
-        }
+    static int execute(Plan plan, Consumer<String> out, Reporter reporter) throws InterruptedException, IOException {
+        AtomicReference<NodeAdminRequests> operator = new AtomicReference<>();
+        String settings = plan.store() == SampleActor.REDIS ? FOR_REDIS + SETTINGS : SETTINGS;
+        Testbed testbed = Testbed.open(
+                NODES.subList(0, plan.nodeCount()),
+                EnumSet.copyOf(plan.nemeses()),
+                plan.actors(),
+                new LocalCluster.Options(settings, JAVA_OPTIONS),
+                () -> Optional.ofNullable(operator.get()));
+        Map<Nemesis, String> skipped = new EnumMap<>(Nemesis.class);
+        plan.nemeses().forEach(nemesis -> testbed.missing(nemesis).ifPresent(reason -> skipped.put(nemesis, reason)));
         skipped.forEach((nemesis, reason) -> out.accept("skipped: " + nemesis + ": " + reason));
-        if (possible.isEmpty()) {
+        if (skipped.keySet().containsAll(plan.nemeses())) {
+            testbed.close();
             throw new SettingsRefused("None of these nemeses is supported on this machine: " + plan.nemeses());
         }
-        return possible;
+        return Run.execute(testbed.cluster(), out, run -> {
+            ChaosRun chaos = new ChaosRun(run, plan, testbed, skipped, reporter);
+            operator.set(new MembershipChanger(run.cluster(), chaos.load.system(), chaos.monitor));
+            return chaos;
+        });
     }
 
-    private RunOutcome run(
-            Testbed testbed,
-            ServiceClients clients,
-            WorkloadClientThreads load,
-            ClusterObserver monitor,
-            List<Nemesis> possible)
-            throws InterruptedException {
-        log("seed " + plan.seed() + ": " + testbed.nodes().size() + " nodes, " + possible);
-        if (!await(testbed, HEALTH_TIMEOUT, monitor::isHealthy)) {
-            stall = Optional.of("the nodes did not elect a leader at startup: " + monitor.describe());
-        } else {
+    @Override
+    public void startWorkload() throws InterruptedException {
+        run.log("seed " + plan.seed() + ": " + testbed.nodes().size() + " nodes, " + possible);
+        if (await(monitor::isHealthy)) {
             clients.start();
+        } else {
+            stall = Optional.of("the nodes did not elect a leader at startup: " + monitor.describe());
         }
         load.start(plan.seed());
-        OrderWorkload pipelined = new OrderWorkload(load.system());
+        pipelined.start();
+    }
+
+    @Override
+    public void injectFaults() throws InterruptedException {
         Schedule schedule = new Schedule(plan.seed(), possible);
         long endOfFaultsNanos = now() + plan.lasting().toNanos();
-        while (stall.isEmpty() && now() < endOfFaultsNanos && !testbed.cluster().isClosed()) {
-            round(testbed, monitor, schedule.next());
+        while (stall.isEmpty() && now() < endOfFaultsNanos && !run.cluster().isClosed()) {
+            round(schedule.next());
         }
+    }
+
+    @Override
+    public Verdict check() throws InterruptedException {
         load.stop();
         long endNanos = now();
-        log("stopping the clients");
+        run.log("stopping the clients");
         PropertyCheckResult order = pipelined.finish();
-        List<PropertyCheckResult> checks = check(testbed, clients, load, monitor);
+        List<PropertyCheckResult> checks = checkHistories();
         checks.add(order);
-        if (testbed.cluster().isClosed()) {
-            throw new InterruptedException("the run was interrupted");
-        } else if (!checks.stream().allMatch(PropertyCheckResult::isOk)) {
-            out.accept(testbed.cluster().lastOutput());
-        }
-        return new RunOutcome(
+        RunOutcome result = new RunOutcome(
                 plan,
                 testbed.nodes(),
                 endNanos,
@@ -148,21 +164,29 @@ final class ChaosRun {
                 skipped,
                 monitor.history(),
                 checks);
+        outcome = Optional.of(result);
+        if (!run.cluster().isClosed()) {
+            run.print("faults: " + result.faultCounts());
+            checks.forEach(
+                    check -> run.print((check.isOk() ? "ok: " : "VIOLATED: ") + check.name() + ": " + check.detail()));
+        }
+        return result.verdict();
     }
 
-    private List<PropertyCheckResult> check(
-            Testbed testbed, ServiceClients clients, WorkloadClientThreads load, ClusterObserver monitor)
-            throws InterruptedException {
-        stall = stall.or(() -> unexpectedExit(testbed));
-        boolean healthy = await(testbed, HEALTH_TIMEOUT, monitor::isHealthy);
+    @Override
+    public void report() throws IOException {
+        reporter.write(outcome.orElseThrow());
+    }
+
+    private List<PropertyCheckResult> checkHistories() throws InterruptedException {
+        stall = stall.or(() -> run.cluster().unexpectedExit());
+        boolean healthy = await(monitor::isHealthy);
         List<PropertyCheckResult> ofService =
                 healthy ? clients.checks() : List.of(); // No client writes after this point.
-        boolean settled =
-                healthy && await(testbed, HEALTH_TIMEOUT, () -> monitor.isHealthy() && monitor.haveAppliedTheSame());
+        boolean settled = healthy && await(() -> monitor.isHealthy() && monitor.haveAppliedTheSame());
         load.readAllKeys();
         OptionalLong counter = load.readCounter();
-        boolean identical = settled
-                && await(testbed, HEALTH_TIMEOUT, () -> monitor.haveAppliedTheSame() && monitor.haveTheSameState());
+        boolean identical = settled && await(() -> monitor.haveAppliedTheSame() && monitor.haveTheSameState());
         List<PropertyCheckResult> checks = new ArrayList<>(List.of(
                 HistoryPropertyChecks.linearizable(load.storeOperations()),
                 HistoryPropertyChecks.noAcknowledgedWriteIsLost(load.storeOperations()),
@@ -187,16 +211,9 @@ final class ChaosRun {
                 .findFirst();
     }
 
-    private static Optional<String> unexpectedExit(Testbed testbed) {
-        return testbed.nodes().stream()
-                .filter(node -> !testbed.cluster().isRunning(node))
-                .findFirst()
-                .map(node -> "the process of node " + node + " exited unexpectedly");
-    }
-
-    private void round(Testbed testbed, ClusterObserver monitor, Schedule.Round round) throws InterruptedException {
+    private void round(Schedule.Round round) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(round.quiet().toNanos());
-        stall = unexpectedExit(testbed);
+        stall = run.cluster().unexpectedExit();
         if (stall.isPresent()) {
             return;
         }
@@ -205,39 +222,35 @@ final class ChaosRun {
         for (Fault fault : round.faults()) {
             startTimes.add(now());
             ActiveFault injected = fault.inject(testbed, monitor.leader());
-            log(injected.nemesis() + ": " + injected.description());
+            run.log(injected.nemesis() + ": " + injected.description());
             active.add(injected);
         }
         TimeUnit.NANOSECONDS.sleep(round.lasting().toNanos());
         for (int i = active.size() - 1; i >= 0; i--) {
             active.get(i).undo().run();
         }
-        awaitRecovery(testbed, monitor, startTimes, active);
+        awaitRecovery(startTimes, active);
     }
 
-    private void awaitRecovery(
-            Testbed testbed, ClusterObserver monitor, List<Long> startTimes, List<ActiveFault> undone)
-            throws InterruptedException {
+    private void awaitRecovery(List<Long> startTimes, List<ActiveFault> undone) throws InterruptedException {
         long endNanos = now();
-        boolean healthy = await(testbed, HEALTH_TIMEOUT, monitor::isHealthy);
+        boolean healthy = await(monitor::isHealthy);
         long healthyNanos = now();
         for (int i = 0; i < undone.size(); i++) {
             ActiveFault each = undone.get(i);
-            faults.add(new FaultRecord(
-                    each.nemesis(), each.description(), each.nodes(), startTimes.get(i), endNanos, healthyNanos));
+            faults.add(new FaultRecord(each.nemesis(), each.description(), startTimes.get(i), endNanos, healthyNanos));
         }
         if (healthy) {
-            log("healthy again after %.1f s".formatted((healthyNanos - endNanos) / 1e9));
+            run.log("healthy again after %.1f s".formatted((healthyNanos - endNanos) / 1e9));
         } else {
-            stall = Optional.of("not healthy " + HEALTH_TIMEOUT.toSeconds() + " s after the end of "
+            stall = Optional.of("not healthy " + Run.TIMEOUT.toSeconds() + " s after the end of "
                     + undone.stream().map(ActiveFault::description).toList() + ": " + monitor.describe());
         }
     }
 
     /** Waits for {@code condition}, and meanwhile restarts nodes that have exited or halted, as an operator would. */
-    private boolean await(Testbed testbed, Duration timeout, BooleanSupplier condition) throws InterruptedException {
-        ClusterObserver monitor = observer.orElseThrow();
-        long deadlineNanos = now() + timeout.toNanos();
+    private boolean await(BooleanSupplier condition) throws InterruptedException {
+        long deadlineNanos = now() + Run.TIMEOUT.toNanos();
         long minPollCount = monitor.pollCount() + 2;
         while (monitor.pollCount() < minPollCount || !condition.getAsBoolean()) {
             if (now() > deadlineNanos || testbed.cluster().isClosed()) {
@@ -247,12 +260,12 @@ final class ChaosRun {
                 if (!testbed.cluster().isRunning(node)) {
                     testbed.start(node);
                 } else if (monitor.pollCount() >= minPollCount && monitor.hasHalted(node)) {
-                    log("node " + node + " has halted; restarting it");
+                    run.log("node " + node + " has halted; restarting it");
                     testbed.restart(node);
                     minPollCount = monitor.pollCount() + 2;
                 }
             }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+            TimeUnit.NANOSECONDS.sleep(Polling.INTERVAL.toNanos());
         }
         return true;
     }
@@ -261,7 +274,10 @@ final class ChaosRun {
         return System.nanoTime() - startNanos;
     }
 
-    private void log(String line) {
-        out.accept("[%6.1f s] %s".formatted(now() / 1e9, line));
+    @Override
+    public void close() {
+        monitor.close();
+        load.close();
+        clients.close();
     }
 }

@@ -43,7 +43,7 @@ final class CounterClient {
 
     /** Executes {@code input} once and waits for its outcome. */
     Operation<Input, Long> run(Input input) throws InterruptedException {
-        return recorder.record(() -> id, input, () -> call(input));
+        return recorder.record(id, input, () -> call(input));
     }
 
     private Long call(Input input) throws InterruptedException, ExecutionException, TimeoutException {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.internal.Polling;
 
 /** The clients of the etcd server: readers and writers, and one watch per node. */
 final class EtcdClients implements ServiceClients {
@@ -52,10 +53,7 @@ final class EtcdClients implements ServiceClients {
                         .build())
                 .getHeader()
                 .getRevision();
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() - deadlineNanos < 0 && !watches.stream().allMatch(watch -> watch.hasSeen(last))) {
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Polling.holdsWithin(TIMEOUT, Polling.INTERVAL, () -> watches.stream().allMatch(watch -> watch.hasSeen(last)));
         List<List<Event>> seen = new ArrayList<>();
         watches.forEach(watch -> seen.add(watch.events()));
         return List.of(HistoryPropertyChecks.watchesAreComplete(seen, last));

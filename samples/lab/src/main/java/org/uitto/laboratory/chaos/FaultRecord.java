@@ -1,6 +1,5 @@
 package org.uitto.laboratory.chaos;
 
-import java.util.List;
 import org.uitto.laboratory.nemesis.Nemesis;
 
 /**
@@ -10,11 +9,7 @@ import org.uitto.laboratory.nemesis.Nemesis;
  * @param endNanos when it was undone
  * @param healthyNanos when all nodes were healthy again
  */
-record FaultRecord(
-        Nemesis nemesis, String description, List<String> nodes, long beginNanos, long endNanos, long healthyNanos) {
-    FaultRecord {
-        nodes = List.copyOf(nodes);
-    }
+record FaultRecord(Nemesis nemesis, String description, long beginNanos, long endNanos, long healthyNanos) {
 
     /** Returns the time until all nodes were healthy again, in seconds. */
     double recoverySeconds() {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.uitto.laboratory.chaos.StoreOperation.Verb;
+import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.testkit.LinearizabilityChecker;
 import org.uitto.testkit.LinearizabilityVerdict;
 import org.uitto.testkit.Operation;
@@ -95,12 +96,10 @@ final class HistoryPropertyChecks {
                     .forEach(foreign -> violations.add(key + " has " + foreign + ", which no client appended"));
         });
         int count = acknowledged.values().stream().mapToInt(Set::size).sum();
-        return new PropertyCheckResult(
+        return PropertyCheckResult.of(
                 "acknowledged writes are there",
-                violations.isEmpty(),
-                violations.isEmpty()
-                        ? count + " appends to " + acknowledged.size() + " keys, each once"
-                        : shortened(violations));
+                violations,
+                count + " appends to " + acknowledged.size() + " keys, each once");
     }
 
     /**
@@ -109,13 +108,8 @@ final class HistoryPropertyChecks {
      * the reply.
      */
     static PropertyCheckResult counterIsExact(List<Operation<CounterClient.Input, Long>> history, OptionalLong end) {
-        long[] acknowledgedAt = times(history, Outcome.OK, Operation::returnNanos);
-        long[] calledAt = history.stream()
-                .filter(operation -> operation.input() == CounterClient.Input.ADD)
-                .filter(operation -> operation.outcome() != Outcome.FAIL)
-                .mapToLong(Operation::callNanos)
-                .sorted()
-                .toArray();
+        long[] acknowledgedAt = additionTimes(history, Set.of(Outcome.OK), Operation::returnNanos);
+        long[] calledAt = additionTimes(history, Set.of(Outcome.OK, Outcome.UNKNOWN), Operation::callNanos);
         List<String> violations = new ArrayList<>();
         Set<Long> sums = new HashSet<>();
         for (Operation<CounterClient.Input, Long> operation : history) {
@@ -145,15 +139,16 @@ final class HistoryPropertyChecks {
         return new PropertyCheckResult(
                 "counter is exact",
                 violations.isEmpty(),
-                violations.isEmpty() ? figures : figures + "; " + shortened(violations));
+                violations.isEmpty() ? figures : figures + "; " + Verdict.shortened(violations));
     }
 
-    private static long[] times(
+    private static long[] additionTimes(
             List<Operation<CounterClient.Input, Long>> history,
-            Outcome outcome,
+            Set<Outcome> outcomes,
             ToLongFunction<Operation<CounterClient.Input, Long>> time) {
         return history.stream()
-                .filter(operation -> operation.input() == CounterClient.Input.ADD && operation.outcome() == outcome)
+                .filter(operation ->
+                        operation.input() == CounterClient.Input.ADD && outcomes.contains(operation.outcome()))
                 .mapToLong(time)
                 .sorted()
                 .toArray();
@@ -167,11 +162,6 @@ final class HistoryPropertyChecks {
             first--;
         }
         return first;
-    }
-
-    static String shortened(List<String> violations) {
-        String rest = violations.size() > SHOWN ? ", and " + (violations.size() - SHOWN) + " more" : "";
-        return String.join("; ", violations.subList(0, Math.min(SHOWN, violations.size()))) + rest;
     }
 
     /**
@@ -199,12 +189,10 @@ final class HistoryPropertyChecks {
                 violations.add("watch " + i + " received different changes than watch 0");
             }
         }
-        return new PropertyCheckResult(
+        return PropertyCheckResult.of(
                 "watches are complete",
-                violations.isEmpty(),
-                violations.isEmpty()
-                        ? watches.size() + " watches of " + (last - 1) + " changes, each once and in order"
-                        : shortened(violations));
+                violations,
+                watches.size() + " watches of " + (last - 1) + " changes, each once and in order");
     }
 
     /** Checks that every node was up and voting soon after each fault, and that none exited unexpectedly. */

@@ -7,7 +7,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
@@ -36,9 +35,9 @@ final class OperationHistoryRecorder<I, R> {
      * Executes a call and records its outcome: failed if it is known to have had no effect, and unknown for any other
      * call without a reply.
      *
-     * @param client supplies the client id when the operation completes
+     * @param client the client id
      */
-    Operation<I, R> record(Supplier<String> client, I input, Call<R> call) throws InterruptedException {
+    Operation<I, R> record(String client, I input, Call<R> call) throws InterruptedException {
         long calledNanos = System.nanoTime() - startNanos;
         Outcome outcome;
         R result = null;
@@ -52,10 +51,10 @@ final class OperationHistoryRecorder<I, R> {
         } catch (TimeoutException e) {
             outcome = Outcome.UNKNOWN;
         } catch (InterruptedException e) {
-            operations.add(new Operation<>(client.get(), input, calledNanos, now(), Outcome.UNKNOWN, null));
+            operations.add(new Operation<>(client, input, calledNanos, now(), Outcome.UNKNOWN, null));
             throw e;
         }
-        Operation<I, R> operation = new Operation<>(client.get(), input, calledNanos, now(), outcome, result);
+        Operation<I, R> operation = new Operation<>(client, input, calledNanos, now(), outcome, result);
         operations.add(operation);
         return operation;
     }

@@ -16,12 +16,14 @@ final class OrderWorkload {
     private final OrderCheckingClient client;
     private final LoadGenerator load;
 
-    /** Starts the workload. */
     OrderWorkload(ActorSystem<?> system) {
         OrderCheckingClient sender = new OrderCheckingClient(system, WorkloadClientThreads.REPLY_TIMEOUT);
         client = sender;
         load = new ClosedLoopLoadGenerator<Counter.Command, Counter.Value>(
                 system, () -> sender.readAndAdd(AMOUNT), new ClosedLoopLoadGenerator.Listener<>() {});
+    }
+
+    void start() {
         load.start(IN_FLIGHT);
     }
 

@@ -1,12 +1,11 @@
 package org.uitto.laboratory.chaos;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.queue.ClusterClient;
 import org.uitto.laboratory.queue.QueueClients;
 
 /** The clients of the Redis server: readers and writers of keys, and the producers and workers of a queue. */
@@ -17,7 +16,7 @@ final class RedisClients implements ServiceClients {
 
     private final List<String> nodes;
     private final QueueClients queue;
-    private final List<RedisStoreConnection> accesses = new ArrayList<>();
+    private final List<ClusterClient> accesses = new ArrayList<>();
 
     RedisClients(LocalCluster cluster) {
         this.nodes = cluster.nodes().stream().map(cluster::redis).toList();
@@ -26,33 +25,27 @@ final class RedisClients implements ServiceClients {
 
     @Override
     public StoreConnection access(ActorSystem<?> system) {
-        RedisStoreConnection access =
-                new RedisStoreConnection(nodes, accesses.size(), WorkloadClientThreads.REPLY_TIMEOUT);
+        boolean readsFromFollowers = accesses.size() % 2 == 1;
+        ClusterClient access =
+                new ClusterClient(nodes, accesses.size(), readsFromFollowers, WorkloadClientThreads.REPLY_TIMEOUT);
         accesses.add(access);
-        return access;
+        return new RedisStoreConnection(access);
     }
 
     @Override
     public void start() throws InterruptedException {
-        try {
-            queue.start(PRODUCERS, JOB_INTERVAL, WORKERS);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot create the queue's stream", e);
-        }
+        queue.start(PRODUCERS, JOB_INTERVAL, WORKERS);
     }
 
     @Override
     public List<PropertyCheckResult> checks() throws InterruptedException {
         List<String> violations = queue.finish();
-        return List.of(new PropertyCheckResult(
-                "queue is exact",
-                violations.isEmpty(),
-                violations.isEmpty() ? queue.counts() : HistoryPropertyChecks.shortened(violations)));
+        return List.of(PropertyCheckResult.of("queue is exact", violations, queue.counts()));
     }
 
     @Override
     public void close() {
         queue.close();
-        accesses.forEach(RedisStoreConnection::close);
+        accesses.forEach(ClusterClient::close);
     }
 }

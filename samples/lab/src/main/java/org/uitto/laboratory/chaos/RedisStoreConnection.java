@@ -1,32 +1,18 @@
 package org.uitto.laboratory.chaos;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
-import org.uitto.laboratory.queue.Connection;
+import org.uitto.laboratory.queue.ClusterClient;
 import org.uitto.laboratory.queue.Connection.ErrorReply;
 
 /** Accesses the Redis server through one node, and switches to another after a failure or redirection. */
 final class RedisStoreConnection implements StoreConnection {
-    private final List<String> nodes;
-    private final boolean readsFromFollowers;
-    private final Duration timeout;
-    private int at;
-    private @Nullable Connection connection;
+    private final ClusterClient client;
 
-    /**
-     * Creates a client that connects lazily.
-     *
-     * @param number the client's index; it selects the first node, and odd-numbered clients also read from followers
-     */
-    RedisStoreConnection(List<String> nodes, int number, Duration timeout) {
-        this.nodes = nodes;
-        this.at = number % nodes.size();
-        this.readsFromFollowers = number % 2 == 1;
-        this.timeout = timeout;
+    RedisStoreConnection(ClusterClient client) {
+        this.client = client;
     }
 
     @Override
@@ -64,45 +50,15 @@ final class RedisStoreConnection implements StoreConnection {
         }
     }
 
-    /** Sends a command. Any error fails the operation and closes the connection, which also drops its watches. */
     private Object send(String... command) throws ExecutionException {
-        Connection open = connected();
-        Object reply;
         try {
-            reply = open.call(List.of(command));
-        } catch (IOException e) {
-            switchTo(at + 1);
-            throw new ExecutionException(e);
-        }
-        if (reply instanceof ErrorReply refusal) {
-            switchTo(refusal.movedTo().map(nodes::indexOf).orElse(at + 1));
-            throw new NotSent(new IOException(refusal.text()));
-        }
-        return reply;
-    }
-
-    private Connection connected() throws NotSent {
-        try {
-            if (connection == null) {
-                connection = new Connection(nodes.get(at), timeout);
-                connection.call(List.of(readsFromFollowers ? "READONLY" : "READWRITE"));
+            Object reply = client.callOnce(command);
+            if (reply instanceof ErrorReply refusal) {
+                throw new NotSent(new IOException(refusal.text()));
             }
-            return connection;
+            return reply;
         } catch (IOException e) {
-            switchTo(at + 1);
-            throw new NotSent(e);
-        }
-    }
-
-    private void switchTo(int node) {
-        close();
-        at = node % nodes.size();
-    }
-
-    void close() {
-        if (connection != null) {
-            connection.close();
-            connection = null;
+            throw new ExecutionException(e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package org.uitto.laboratory.chaos;
 
+import static org.uitto.laboratory.internal.chart.Chart.escaped;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -88,13 +90,5 @@ final class ReportPage {
                                 .map(each -> each.getKey() + " (" + escaped(each.getValue()) + ")")
                                 .collect(Collectors.joining("; "))
                         + ".</p>";
-    }
-
-    /** Escapes {@code text} for HTML. */
-    static String escaped(String text) {
-        return text.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("\"", "&quot;");
     }
 }

@@ -6,7 +6,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.uitto.laboratory.chaos.ClusterObserver.Observation;
+import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.laboratory.nemesis.Nemesis;
 import org.uitto.testkit.Operation;
 
@@ -39,12 +41,9 @@ record RunOutcome(
 
     /** Returns the number of operations of all clients with this outcome. */
     long count(Operation.Outcome outcome) {
-        return store.stream()
-                        .filter(operation -> operation.outcome() == outcome)
-                        .count()
-                + counter.stream()
-                        .filter(operation -> operation.outcome() == outcome)
-                        .count();
+        return Stream.concat(store.stream(), counter.stream())
+                .filter(operation -> operation.outcome() == outcome)
+                .count();
     }
 
     /** Returns the number of faults of each kind. */
@@ -54,12 +53,18 @@ record RunOutcome(
         return counts;
     }
 
-    /** Returns the verdict line. */
-    String verdict() {
-        return "verdict: " + (isOk() ? "ok" : "failed") + " operations=" + (store.size() + counter.size())
+    Verdict verdict() {
+        String figures = "operations=" + (store.size() + counter.size())
                 + " acknowledged=" + count(Operation.Outcome.OK) + " failed=" + count(Operation.Outcome.FAIL)
                 + " unknown=" + count(Operation.Outcome.UNKNOWN) + " faults=" + faults.size()
                 + " longest-pause-ms=" + Outages.of(this).longestNanos() / 1_000_000 + " seed=" + plan.seed();
+        return new Verdict(
+                "failed",
+                figures,
+                checks.stream()
+                        .filter(check -> !check.isOk())
+                        .map(check -> "violated: " + check.name())
+                        .toList());
     }
 
     /** Returns the verdict as one line of JSON. */

@@ -56,7 +56,7 @@ final class StoreClient {
     /** Executes {@code input} once and waits for its outcome. */
     Operation.Outcome run(StoreOperation input) throws InterruptedException {
         Operation<StoreOperation, StoreReply> operation =
-                recorder.record(() -> String.valueOf(id), input, () -> store.call(input));
+                recorder.record(String.valueOf(id), input, () -> store.call(input));
         StoreReply reply = operation.result();
         if (reply == null) {
             seen.remove(input.key());

@@ -1,7 +1,6 @@
 package org.uitto.laboratory.chaos;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.uitto.testkit.Operation;
@@ -18,20 +17,24 @@ record TimeBuckets(long bucketNanos, List<Bucket> all) {
     /**
      * One interval.
      *
-     * @param latencies the sorted latencies of its successful operations, in nanoseconds
-     * @param failed the number of operations that had no effect
-     * @param unknown the number of operations with an unknown outcome
+     * @param operations those that completed in it
      */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Bucket(long[] latencies, int failed, int unknown) {
-        int succeeded() {
-            return latencies.length;
+    record Bucket(List<Operation<?, ?>> operations) {
+        int count(Operation.Outcome outcome) {
+            return (int) with(outcome).count();
         }
 
-        /** Returns a latency percentile; 0 if no operation succeeded. */
+        /** Returns a latency percentile in nanoseconds. At least one operation must have succeeded. */
         long latency(double percent) {
-            int rank = (int) Math.ceil(latencies.length * percent / 100);
-            return latencies.length == 0 ? 0 : latencies[Math.max(0, rank - 1)];
+            long[] sorted = with(Operation.Outcome.OK)
+                    .mapToLong(operation -> operation.returnNanos() - operation.callNanos())
+                    .sorted()
+                    .toArray();
+            return sorted[(int) Math.ceil(sorted.length * percent / 100) - 1];
+        }
+
+        private Stream<Operation<?, ?>> with(Operation.Outcome outcome) {
+            return operations.stream().filter(operation -> operation.outcome() == outcome);
         }
     }
 
@@ -40,30 +43,14 @@ record TimeBuckets(long bucketNanos, List<Bucket> all) {
         long seconds = outcome.endNanos() / SECOND_NANOS + 1;
         long bucketNanos = SECOND_NANOS * ((seconds + MAX_BUCKETS - 1) / MAX_BUCKETS);
         int count = (int) (outcome.endNanos() / bucketNanos) + 1;
-        List<List<Long>> latencies = new ArrayList<>();
-        int[] failed = new int[count];
-        int[] unknown = new int[count];
-        for (int i = 0; i < count; i++) {
-            latencies.add(new ArrayList<>());
-        }
+        List<Bucket> all = Stream.generate(() -> new Bucket(new ArrayList<>()))
+                .limit(count)
+                .toList();
         Stream.concat(outcome.store().stream(), outcome.counter().stream())
                 .filter(operation -> operation.returnNanos() < outcome.endNanos())
-                .forEach(operation -> {
-                    int at = (int) (operation.returnNanos() / bucketNanos);
-                    if (operation.outcome() == Operation.Outcome.OK) {
-                        latencies.get(at).add(operation.returnNanos() - operation.callNanos());
-                    } else if (operation.outcome() == Operation.Outcome.FAIL) {
-                        failed[at]++;
-                    } else {
-                        unknown[at]++;
-                    }
-                });
-        List<Bucket> all = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            long[] sorted = latencies.get(i).stream().mapToLong(Long::longValue).toArray();
-            Arrays.sort(sorted);
-            all.add(new Bucket(sorted, failed[i], unknown[i]));
-        }
+                .forEach(operation -> all.get((int) (operation.returnNanos() / bucketNanos))
+                        .operations()
+                        .add(operation));
         return new TimeBuckets(bucketNanos, all);
     }
 }

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.uitto.laboratory.internal.Folders;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
@@ -244,13 +246,12 @@ public final class LocalCluster implements AutoCloseable {
     /** Starts {@code node} without waiting for it, unless it is running or the cluster is closed. */
     public synchronized void start(String node) {
         if (!closed && !isRunning(node)) {
-            NodeProcess.LaunchOptions launchOptions = new NodeProcess.LaunchOptions(
-                    options.placement().launcher(node),
-                    options.placement().environment(node),
-                    Stream.concat(COMMON_JAVA_OPTIONS.stream(), options.javaOptions().stream())
-                            .toList(),
-                    classPaths.getOrDefault(node, OWN_CLASS_PATH));
-            processes.put(node, NodeProcess.start(configOf(node), actors, launchOptions, outputOf(node)));
+            List<String> javaOptions = new ArrayList<>(COMMON_JAVA_OPTIONS);
+            javaOptions.addAll(options.javaOptions());
+            javaOptions.addAll(List.of("-cp", classPaths.getOrDefault(node, OWN_CLASS_PATH)));
+            ProcessBuilder launcher = new ProcessBuilder(options.placement().launcher(node));
+            launcher.environment().putAll(options.placement().environment(node));
+            processes.put(node, NodeProcess.start(launcher, javaOptions, configOf(node), actors, outputOf(node)));
         }
     }
 
@@ -310,6 +311,14 @@ public final class LocalCluster implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
+    /** Describes a node whose process has exited without {@link #kill}, if there is one. */
+    public synchronized Optional<String> unexpectedExit() {
+        return processes.keySet().stream()
+                .filter(node -> !isRunning(node))
+                .findFirst()
+                .map(node -> "the process of node " + node + " exited unexpectedly");
+    }
+
     /** The process id of {@code node}; 0 if it does not run. */
     public synchronized long pid(String node) {
         NodeProcess process = processes.get(node);
@@ -360,21 +369,6 @@ public final class LocalCluster implements AutoCloseable {
         processes.values().forEach(NodeProcess::kill);
         processes.clear();
         options.placement().close();
-        deleteFolder();
-    }
-
-    private void deleteFolder() {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            List<Path> deepestFirst =
-                    files.sorted((first, second) -> second.compareTo(first)).toList();
-            for (Path file : deepestFirst) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot delete the directory " + folder, e);
-        }
+        Folders.delete(folder);
     }
 }

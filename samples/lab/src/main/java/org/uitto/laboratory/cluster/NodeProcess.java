@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,34 +28,17 @@ final class NodeProcess {
     }
 
     /**
-     * The options for launching a node's process.
-     *
-     * @param launcher a prefix for the command line
-     * @param environment additional environment variables
-     * @param javaOptions the JVM options
-     * @param classPath the class path
-     */
-    record LaunchOptions(
-            List<String> launcher, Map<String, String> environment, List<String> javaOptions, String classPath) {
-        LaunchOptions {
-            launcher = List.copyOf(launcher);
-            environment = Map.copyOf(environment);
-            javaOptions = List.copyOf(javaOptions);
-        }
-    }
-
-    /**
      * Starts a node.
      *
+     * @param launcher has the environment, and a prefix for the command line
      * @param output the file to which its output is appended
      */
-    static NodeProcess start(Path config, List<SampleActor> actors, LaunchOptions options, Path output) {
-        List<String> command = new ArrayList<>(options.launcher());
+    static NodeProcess start(
+            ProcessBuilder launcher, List<String> javaOptions, Path config, List<SampleActor> actors, Path output) {
+        List<String> command = new ArrayList<>(launcher.command());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options.javaOptions());
+        command.addAll(javaOptions);
         command.addAll(List.of(
-                "-cp",
-                options.classPath(),
                 MAIN,
                 "node",
                 "--end-with-parent",
@@ -66,10 +48,9 @@ final class NodeProcess {
                 config.toString()));
         File file = output.toFile();
         try {
-            ProcessBuilder builder = new ProcessBuilder(command)
+            ProcessBuilder builder = launcher.command(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(file));
-            builder.environment().putAll(options.environment());
             return new NodeProcess(builder.start());
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot start a node with " + command, e);

@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
+import org.uitto.laboratory.internal.Polling;
 import org.uitto.node.Contact;
 import org.uitto.replicated.ReplicaStatus;
 
@@ -92,13 +92,12 @@ public final class NodeStatuses {
             Duration timeout,
             Predicate<T> condition)
             throws InterruptedException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (query(node, request).filter(condition).isEmpty()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException("node " + node + " did not get ready within " + timeout.toSeconds() + " s\n"
-                        + cluster.lastOutput());
-            }
-            TimeUnit.NANOSECONDS.sleep(pollInterval.toNanos());
+        if (!Polling.holdsWithin(
+                timeout,
+                pollInterval,
+                () -> query(node, request).filter(condition).isPresent())) {
+            throw new TimeoutException("node " + node + " did not get ready within " + timeout.toSeconds() + " s\n"
+                    + cluster.lastOutput());
         }
     }
 }

@@ -54,11 +54,16 @@ public final class OrderCheckingClient {
 
     /** Sends a read and, without waiting, an addition of a positive {@code amount}. Returns the addition's reply. */
     public synchronized CompletionStage<Counter.Value> readAndAdd(long amount) {
-        check(0, AskPattern.ask(counter, Counter.Get::new, timeout, system.scheduler()));
+        check(0, read());
         CompletionStage<Counter.Value> added =
                 AskPattern.ask(counter, replyTo -> new Counter.Add(amount, replyTo), timeout, system.scheduler());
         check(amount, added);
         return added;
+    }
+
+    /** Reads the counter, without checking the reply. */
+    public CompletionStage<Counter.Value> read() {
+        return AskPattern.ask(counter, Counter.Get::new, timeout, system.scheduler());
     }
 
     private void check(long amount, CompletionStage<Counter.Value> reply) {

@@ -1,10 +1,13 @@
 package org.uitto.laboratory.demo;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.uitto.tools.commandline.ExitCode;
+import org.uitto.laboratory.internal.run.Run;
+import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.terminal.Colours;
 import org.uitto.tools.terminal.Terminal;
+import org.uitto.tools.web.WebAddress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,12 +26,11 @@ public final class DemoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--seconds", defaultValue = "30", description = "How long to write. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--seconds", description = "How long to write. Default: ${DEFAULT-VALUE}.")
     private int seconds = 30;
 
     @Option(
             names = "--kill-every",
-            defaultValue = "5",
             paramLabel = "SECONDS",
             description = "Interval between leader kills, postponed while a node is down; 0 for no kills. Default:"
                     + " ${DEFAULT-VALUE}.")
@@ -60,7 +62,7 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean plain;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
         atLeast("--seconds", seconds, 1);
         atLeast("--kill-every", killEvery, 0);
         int inFlightCount = inFlight != null ? inFlight : stay ? 1 : 64;
@@ -71,9 +73,9 @@ public final class DemoCommand implements Callable<Integer> {
         }
         DemoConsoleOutput screen = new DemoConsoleOutput(
                 spec.commandLine().getOut(), !plain && Terminal.isInteractive(), Colours.inOutput());
-        return new Demo(new Demo.Plan(seconds, stay ? 0 : killEvery, inFlightCount, exactly, stay), screen).run()
-                ? ExitCode.OK
-                : ExitCode.FAILED;
+        Demo.Plan plan = new Demo.Plan(seconds, stay ? 0 : killEvery, inFlightCount, exactly, stay);
+        WebAddress page = new WebAddress("127.0.0.1", LoopbackPorts.one());
+        return Run.execute(DemoPages.newCluster(page), screen::print, run -> new Demo(run, plan, screen, page));
     }
 
     private void atLeast(String option, long value, long min) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.ReplicaStatuses;
+import org.uitto.laboratory.internal.run.Run;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
@@ -22,6 +23,8 @@ final class DemoConsoleOutput {
     private final boolean live;
     private final boolean coloured;
     private int liveLines;
+    private long shownAtNanos = System.nanoTime();
+    private long shownAcknowledged;
 
     /** @param live whether lines can be redrawn, as in a terminal */
     DemoConsoleOutput(PrintWriter out, boolean live, boolean coloured) {
@@ -51,39 +54,35 @@ final class DemoConsoleOutput {
         return entered;
     }
 
-    boolean isLive() {
-        return live;
-    }
-
-    /** Prints an event that occurred {@code seconds} after the start. */
-    void event(double seconds, String text) {
-        wipe();
-        line(String.format(Locale.ROOT, "%6.1fs  %s", seconds, text));
-        out.flush();
-    }
-
-    /** Prints text without a timestamp. */
+    /** Prints a line above the status area. */
     void print(String text) {
         wipe();
-        line(text);
+        out.println(text);
         out.flush();
     }
 
-    /** Shows the current status. */
-    void show(double seconds, ReplicaStatuses replicas, OutcomeRecorder.Counts counts, long perSecond) {
+    /** Shows the current status, four times per second in a terminal and otherwise once. */
+    void show(Run run, ReplicaStatuses replicas, OutcomeRecorder.Counts counts) {
+        double sinceSeconds = (System.nanoTime() - shownAtNanos) / 1e9;
+        if (sinceSeconds < (live ? 0.25 : 1)) {
+            return;
+        }
+        long perSecond = Math.round((counts.acknowledged() - shownAcknowledged) / sinceSeconds);
+        shownAtNanos = System.nanoTime();
+        shownAcknowledged = counts.acknowledged();
         String client =
                 "acknowledged " + counts.acknowledged() + ", unknown " + counts.unknown() + ", " + perSecond + "/s";
         if (!live) {
             List<String> nodes = new ArrayList<>();
             LocalCluster.NODES.forEach(node -> nodes.add(node + " " + describe(replicas.of(node), "%s t%d commit %d")));
-            event(seconds, String.join(" | ", nodes) + " | " + client);
+            run.log(String.join(" | ", nodes) + " | " + client);
             return;
         }
         wipe();
         liveLine("");
         LocalCluster.NODES.forEach(node ->
                 liveLine("  node " + node + "  " + colored(replicas.of(node), "%-13s  term %-4d  commit index %d")));
-        liveLine(String.format(Locale.ROOT, "  client  %s  (%.0f s)", client, seconds));
+        liveLine(String.format(Locale.ROOT, "  client  %s  (%.0f s)", client, run.seconds()));
         out.flush();
     }
 
@@ -109,13 +108,8 @@ final class DemoConsoleOutput {
     }
 
     private void liveLine(String text) {
-        line(text);
+        out.println(text);
         liveLines++;
-    }
-
-    private void line(String text) {
-        out.print(text); // Prints the escape sequences unchanged.
-        out.println();
     }
 
     private void wipe() {

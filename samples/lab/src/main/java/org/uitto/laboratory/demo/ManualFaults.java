@@ -1,7 +1,6 @@
 package org.uitto.laboratory.demo;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -9,6 +8,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
@@ -222,18 +222,11 @@ final class ManualFaults implements PageActions {
         cluster.sendLine(node, isCut ? InducedFaults.cut(address) : InducedFaults.heal(address));
     }
 
-    /** Returns the actions performed since the last call. */
-    List<String> drainMessages() {
-        List<String> lines = new ArrayList<>();
+    /** Passes the actions performed since the last call to {@code log}. */
+    void drainMessages(Consumer<String> log) {
         for (String line = messages.poll(); line != null; line = messages.poll()) {
-            lines.add(line);
+            log.accept(line);
         }
-        return lines;
-    }
-
-    /** Returns whether {@code node} was killed from the page and has not been restarted. */
-    synchronized boolean hasKilled(String node) {
-        return killed.contains(node);
     }
 
     /** Returns whether no fault is active. */

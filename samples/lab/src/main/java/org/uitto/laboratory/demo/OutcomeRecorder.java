@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.OrderCheckingClient;
+import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
@@ -67,10 +68,6 @@ final class OutcomeRecorder implements ClosedLoopLoadGenerator.Listener<Counter.
         order = result;
     }
 
-    synchronized OrderCheckingClient.Result order() {
-        return order;
-    }
-
     /** Starts timing a failover, which ends with the first reply to a command sent after this. */
     synchronized void killed(long nowNanos) {
         killedAtNanos = OptionalLong.of(nowNanos);
@@ -91,5 +88,29 @@ final class OutcomeRecorder implements ClosedLoopLoadGenerator.Listener<Counter.
     /** Returns an observation that is impossible for a correct counter, if any. */
     synchronized Optional<String> contradiction() {
         return contradiction;
+    }
+
+    /**
+     * Checks the final value of the counter against the outcomes.
+     *
+     * @param exactly the number of additions that must all have succeeded; 0 for any
+     */
+    synchronized Verdict verdict(long counter, boolean replicasAgree, long exactly) {
+        List<String> violations = new ArrayList<>(contradiction().stream().toList());
+        if (counter < acknowledged) {
+            violations.add("acknowledged additions are missing");
+        } else if (counter > acknowledged + unknown) {
+            violations.add("the counter exceeds the number of possible additions");
+        }
+        order.violation().ifPresent(violations::add);
+        if (!replicasAgree) {
+            violations.add("the replicas differ");
+        }
+        if (exactly > 0 && (counter != exactly || acknowledged != exactly)) {
+            violations.add("expected " + exactly + " additions, each acknowledged and counted once");
+        }
+        String figures = "acknowledged=" + acknowledged + " unknown=" + unknown + " counter=" + counter + " failovers="
+                + failovers.size() + " " + Verdict.failoverFigures(failovers) + " order-checked=" + order.checked();
+        return new Verdict("violated", figures, violations);
     }
 }

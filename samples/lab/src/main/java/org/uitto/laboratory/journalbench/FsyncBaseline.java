@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.HdrHistogram.Histogram;
+import org.uitto.laboratory.internal.CpuClock;
 
 /** Measures the disk's limit: writes all events in flight, fsyncs, and repeats. Used by one thread. */
 public final class FsyncBaseline {

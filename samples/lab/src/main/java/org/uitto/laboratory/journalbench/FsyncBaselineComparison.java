@@ -1,5 +1,6 @@
 package org.uitto.laboratory.journalbench;
 
+import com.google.common.math.Quantiles;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +46,7 @@ final class FsyncBaselineComparison {
     }
 
     private double median(ToDoubleFunction<Round> figure) {
-        double[] sorted = rounds.stream().mapToDouble(figure).sorted().toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return Quantiles.median().compute(rounds.stream().mapToDouble(figure).toArray());
     }
 
     private double ratioTo(Function<Round, Measurement> loop) {

@@ -7,12 +7,11 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.laboratory.internal.Folders;
 import org.uitto.tools.commandline.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,21 +57,16 @@ public final class JournalBenchCommand implements Callable<Integer> {
                             + " with persistAsync) or batch (four actors with persistAll). Default: ${DEFAULT-VALUE}.")
     private List<WritePattern> shapes = List.of();
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "5",
-            description = "The number of rounds per configuration. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", description = "The number of rounds per configuration. Default: ${DEFAULT-VALUE}.")
     private int rounds = 5;
 
     @Option(
             names = "--millis",
-            defaultValue = "1500",
             description = "How long each round measures each baseline and the journal. Default: ${DEFAULT-VALUE}.")
     private int millis = 1500;
 
     @Option(
             names = "--warmup",
-            defaultValue = "15",
             paramLabel = "SECONDS",
             description = "How long to warm up each write pattern. Default: ${DEFAULT-VALUE}.")
     private int warmup = 15;
@@ -117,7 +111,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
                 }
             }
         } finally {
-            remove(folder);
+            Folders.delete(folder);
         }
         return ExitCode.OK;
     }
@@ -127,7 +121,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
         WriteLoadGenerator load = start(folder, new BenchParameters(shape, maxWriters, payloads.get(0)));
         load.run(Duration.ofSeconds(warmup));
         load.stop();
-        remove(folder.resolve("journal"));
+        Folders.delete(folder.resolve("journal"));
     }
 
     private WriteLoadGenerator start(Path folder, BenchParameters work) throws IOException {
@@ -151,7 +145,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
                     load.run(round));
         }
         load.stop();
-        remove(folder.resolve("journal"));
+        Folders.delete(folder.resolve("journal"));
         return comparison;
     }
 
@@ -159,19 +153,6 @@ public final class JournalBenchCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(json ? new ObjectMapper().writeValueAsString(comparison.fields()) : comparison.row());
         out.flush();
-    }
-
-    private static void remove(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        List<Path> deepestFirst;
-        try (Stream<Path> files = Files.walk(folder)) {
-            deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : deepestFirst) {
-            Files.delete(file);
-        }
     }
 
     private void check() {

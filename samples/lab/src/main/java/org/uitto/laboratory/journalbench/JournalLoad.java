@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.uitto.laboratory.internal.CpuClock;
 import scala.concurrent.Await;
 
 /** An actor system whose persistent actors write to a journal. */

@@ -14,6 +14,7 @@ import org.uitto.journal.segment.EventWrite;
 import org.uitto.journal.segment.FileDirectory;
 import org.uitto.journal.segment.SegmentStore;
 import org.uitto.journal.segment.StoreSettings;
+import org.uitto.laboratory.internal.CpuClock;
 
 /** Drives the embedded journal's engine without Pekko: appends one event per writer, commits, and repeats. */
 final class SegmentStoreWriteLoad implements WriteLoadGenerator {

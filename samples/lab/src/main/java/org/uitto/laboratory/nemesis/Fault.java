@@ -34,7 +34,7 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            nodes.forEach(testbed::kill);
+            nodes.forEach(testbed.cluster()::kill);
             return new ActiveFault(
                     nemesis(), "kill -9 " + named(nodes, leader), nodes, () -> nodes.forEach(testbed::start));
         }
@@ -50,9 +50,12 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            nodes.forEach(testbed::pause);
+            nodes.forEach(testbed.cluster()::pause);
             return new ActiveFault(
-                    nemesis(), "SIGSTOP " + named(nodes, leader), nodes, () -> nodes.forEach(testbed::resume));
+                    nemesis(),
+                    "SIGSTOP " + named(nodes, leader),
+                    nodes,
+                    () -> nodes.forEach(testbed.cluster()::resume));
         }
     }
 
@@ -88,7 +91,7 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            nodes.forEach(testbed::kill);
+            nodes.forEach(testbed.cluster()::kill);
             nodes.forEach(testbed::wipe);
             return new ActiveFault(
                     nemesis(),
@@ -114,7 +117,7 @@ public sealed interface Fault {
         public ActiveFault inject(Testbed testbed, Optional<String> leader) throws InterruptedException {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             for (String node : nodes) {
-                testbed.kill(node);
+                testbed.cluster().kill(node);
                 testbed.copyData(node);
                 testbed.start(node);
                 testbed.awaitActive(node, AT_LEAST);
@@ -125,7 +128,7 @@ public sealed interface Fault {
                     nodes,
                     () -> {
                         for (String node : nodes) {
-                            testbed.kill(node);
+                            testbed.cluster().kill(node);
                             testbed.rollBackData(node);
                             testbed.start(node);
                         }
@@ -148,9 +151,9 @@ public sealed interface Fault {
         public ActiveFault inject(Testbed testbed, Optional<String> leader) throws InterruptedException {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             for (String node : nodes) {
-                testbed.leave(node);
+                testbed.operator().leave(node);
                 if (exchanged) {
-                    testbed.kill(node);
+                    testbed.cluster().kill(node);
                     testbed.wipe(node);
                 }
             }
@@ -159,7 +162,7 @@ public sealed interface Fault {
                     nemesis(), exchanged ? description + ", its data deleted" : description, nodes, () -> {
                         for (String node : nodes) {
                             testbed.start(node);
-                            testbed.join(node);
+                            testbed.operator().join(node);
                         }
                     });
         }
@@ -170,8 +173,8 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             Topology.Links links = topology.of(testbed.nodes(), leader);
-            links.cut().forEach(testbed::cut);
-            return new ActiveFault(nemesis, links.description(), links.nodes(), testbed::heal);
+            links.cut().forEach(testbed.network()::cut);
+            return new ActiveFault(nemesis, links.description(), links.nodes(), testbed.network()::heal);
         }
     }
 
@@ -180,9 +183,9 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            nodes.forEach(node -> testbed.degrade(node, quality));
+            nodes.forEach(node -> testbed.network().degrade(node, quality));
             return new ActiveFault(
-                    nemesis, "packets to " + named(nodes, leader) + " are " + quality, nodes, testbed::heal);
+                    nemesis, "packets to " + named(nodes, leader) + " are " + quality, nodes, testbed.network()::heal);
         }
     }
 
@@ -196,12 +199,12 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            nodes.forEach(testbed::fillDisk);
+            nodes.forEach(testbed.disks()::fill);
             return new ActiveFault(
                     nemesis(),
                     "the disk of " + named(nodes, leader) + " is full",
                     nodes,
-                    () -> nodes.forEach(testbed::freeDisk));
+                    () -> nodes.forEach(testbed.disks()::free));
         }
     }
 
@@ -215,7 +218,8 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            testbed.losePower(nodes);
+            nodes.forEach(testbed.cluster()::kill);
+            nodes.forEach(testbed.disks()::losePower);
             return new ActiveFault(
                     nemesis(),
                     "the power of " + named(nodes, leader) + " fails",
@@ -234,12 +238,12 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            nodes.forEach(testbed::failSyncs);
+            nodes.forEach(testbed.syncs()::fail);
             return new ActiveFault(
                     nemesis(),
                     "fsync of " + named(nodes, leader) + " fails with EIO",
                     nodes,
-                    () -> nodes.forEach(testbed::healSyncs));
+                    () -> nodes.forEach(testbed.syncs()::heal));
         }
     }
 
@@ -253,12 +257,12 @@ public sealed interface Fault {
         @Override
         public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
-            nodes.forEach(node -> testbed.slowSyncs(node, delay));
+            nodes.forEach(node -> testbed.syncs().delay(node, delay));
             return new ActiveFault(
                     nemesis(),
                     "fsync of " + named(nodes, leader) + " takes " + delay.toMillis() + " ms more",
                     nodes,
-                    () -> nodes.forEach(testbed::healSyncs));
+                    () -> nodes.forEach(testbed.syncs()::heal));
         }
     }
 

@@ -2,13 +2,9 @@ package org.uitto.laboratory.nemesis;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.Folders;
+import org.uitto.laboratory.internal.Polling;
 import org.uitto.laboratory.nemesis.Nemesis.Need;
 
 /**
@@ -29,7 +26,6 @@ import org.uitto.laboratory.nemesis.Nemesis.Need;
 public final class Testbed implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ACTIVE_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final FaultEnvironment environment;
     private final LocalCluster cluster;
@@ -90,10 +86,6 @@ public final class Testbed implements AutoCloseable {
         return environment.nodes();
     }
 
-    void kill(String node) {
-        cluster.kill(node);
-    }
-
     /** Starts {@code node}, unless it is running. */
     public void start(String node) {
         cluster.start(node);
@@ -105,73 +97,55 @@ public final class Testbed implements AutoCloseable {
         cluster.start(node);
     }
 
-    void pause(String node) {
-        signal(node, "-STOP");
-    }
-
-    void resume(String node) {
-        signal(node, "-CONT");
-    }
-
-    private void signal(String node, String signal) {
-        long pid = cluster.pid(node);
-        if (pid != 0) {
-            ExternalCommand.tryToRun("kill", signal, String.valueOf(pid));
-        }
-    }
-
     /** Stops {@code node} gracefully and waits until it has exited. */
     void stop(String node) throws InterruptedException {
         cluster.stop(node);
-        long deadlineNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
-        while (cluster.isRunning(node)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IllegalStateException(
-                        "node " + node + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s after SIGTERM");
-            }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+        if (!Polling.holdsWithin(STOP_TIMEOUT, Polling.INTERVAL, () -> !cluster.isRunning(node))) {
+            throw new IllegalStateException(
+                    "node " + node + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s after SIGTERM");
         }
     }
 
     /** Sleeps for {@code quiet}, then waits up to a timeout until {@code node} takes part in consensus. */
     void awaitActive(String node, Duration quiet) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(quiet.toNanos());
-        long deadlineNanos = System.nanoTime() + ACTIVE_TIMEOUT.toNanos();
-        while (!isActive(node) && System.nanoTime() - deadlineNanos < 0 && !cluster.isClosed()) {
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
-        }
+        Polling.holdsWithin(
+                ACTIVE_TIMEOUT,
+                Polling.INTERVAL,
+                () -> cluster.isClosed()
+                        || operator.get().filter(each -> each.isActive(node)).isPresent());
     }
 
-    private boolean isActive(String node) {
-        return operator.get().filter(each -> each.isActive(node)).isPresent();
+    NodeAdminRequests operator() {
+        return operator.get().orElseThrow();
     }
 
-    /** Removes {@code node} from all groups. */
-    void leave(String node) throws InterruptedException {
-        operator.get().orElseThrow().leave(node);
+    Namespaces network() {
+        return environment.namespaces.orElseThrow();
     }
 
-    /** Adds {@code node} to all groups again. */
-    void join(String node) throws InterruptedException {
-        operator.get().orElseThrow().join(node);
+    DiskImages disks() {
+        return environment.disks.orElseThrow();
+    }
+
+    FsyncInterceptor syncs() {
+        return environment.syncs.orElseThrow();
     }
 
     /** Deletes all data of the stopped {@code node}. */
     void wipe(String node) {
-        deleteContents(cluster.dataOf(node));
+        Folders.clear(cluster.dataOf(node));
         makeDurable(cluster.dataOf(node));
     }
 
     /** Saves a copy of the data of the stopped {@code node}. */
     void copyData(String node) {
-        deleteContents(backupOf(node));
-        copyContents(cluster.dataOf(node), backupOf(node));
+        Folders.copy(cluster.dataOf(node), backupOf(node));
     }
 
     /** Replaces the data of the stopped {@code node} with the copy from {@link #copyData}. */
     void rollBackData(String node) {
-        deleteContents(cluster.dataOf(node));
-        copyContents(backupOf(node), cluster.dataOf(node));
+        Folders.copy(backupOf(node), cluster.dataOf(node));
         makeDurable(cluster.dataOf(node));
     }
 
@@ -184,84 +158,9 @@ public final class Testbed implements AutoCloseable {
         return environment.folder().resolve("backup-" + node);
     }
 
-    void cut(Topology.Link link) {
-        environment.namespaces().cut(link);
-    }
-
-    void degrade(String node, LinkQuality quality) {
-        environment.namespaces().degrade(node, quality);
-    }
-
-    void heal() {
-        environment.namespaces().heal();
-    }
-
-    void fillDisk(String node) {
-        environment.disks().fill(node);
-    }
-
-    void freeDisk(String node) {
-        environment.disks().free(node);
-    }
-
-    /** Simulates a power loss: kills all {@code nodes}, then discards their unsynced data. */
-    void losePower(List<String> nodes) {
-        nodes.forEach(cluster::kill);
-        nodes.forEach(environment.disks()::losePower);
-    }
-
-    void failSyncs(String node) {
-        environment.syncs().fail(node);
-    }
-
-    void slowSyncs(String node, Duration delay) {
-        environment.syncs().delay(node, delay);
-    }
-
-    void healSyncs(String node) {
-        environment.syncs().heal(node);
-    }
-
     @Override
     public void close() {
         cluster.close();
-    }
-
-    private static void deleteContents(Path folder) {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(each -> !each.equals(folder))
-                    .sorted(Comparator.reverseOrder())
-                    .toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot delete the contents of " + folder, e);
-        }
-    }
-
-    private static void copyContents(Path from, Path to) {
-        try {
-            Files.createDirectories(to);
-            Files.walkFileTree(from, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes)
-                        throws IOException {
-                    Files.createDirectories(to.resolve(from.relativize(folder)));
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.copy(file, to.resolve(from.relativize(file)));
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot copy the contents of " + from + " to " + to, e);
-        }
     }
 
     /** The nodes' placement, and the resources prepared for their faults. */
@@ -284,7 +183,7 @@ public final class Testbed implements AutoCloseable {
                 attempt(Need.NAMESPACES, () -> namespaces = Optional.of(Namespaces.open(nodes)));
             }
             if (need(nemeses, Need.PACKET_QUEUE) && namespaces.isPresent()) {
-                attempt(Need.PACKET_QUEUE, () -> namespaces().prepareQueues(folder()));
+                attempt(Need.PACKET_QUEUE, () -> namespaces.orElseThrow().prepareQueues(folder()));
             }
             if (need(nemeses, Need.SYNC_LIBRARY)) {
                 attempt(Need.SYNC_LIBRARY, () -> syncs = Optional.of(FsyncInterceptor.compile(folder())));
@@ -324,18 +223,6 @@ public final class Testbed implements AutoCloseable {
             return folder.orElseThrow();
         }
 
-        Namespaces namespaces() {
-            return namespaces.orElseThrow();
-        }
-
-        DiskImages disks() {
-            return disks.orElseThrow();
-        }
-
-        FsyncInterceptor syncs() {
-            return syncs.orElseThrow();
-        }
-
         @Override
         public List<String> nodes() {
             return nodes;
@@ -365,14 +252,7 @@ public final class Testbed implements AutoCloseable {
         public synchronized void close() {
             disks.ifPresent(DiskImages::close);
             namespaces.ifPresent(Namespaces::close);
-            folder.ifPresent(directory -> {
-                deleteContents(directory);
-                try {
-                    Files.deleteIfExists(directory);
-                } catch (IOException e) {
-                    throw new UncheckedIOException("Cannot delete the directory " + directory, e);
-                }
-            });
+            folder.ifPresent(Folders::delete);
         }
     }
 }

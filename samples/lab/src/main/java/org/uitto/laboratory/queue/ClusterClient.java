@@ -8,17 +8,27 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.queue.Connection.ErrorReply;
 
 /** A client that finds the leader by following redirections, as Redis Cluster clients do. Used by one thread. */
-final class ClusterClient implements AutoCloseable {
+public final class ClusterClient implements AutoCloseable {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
     private final List<String> nodes;
-    private int next;
+    private final Duration timeout;
+    private final boolean readsFromFollowers;
+    private int at;
     private @Nullable Connection connection;
 
     /** @param nodes the client addresses, as {@code host:port} */
     ClusterClient(List<String> nodes) {
+        this(nodes, 0, false, REPLY_TIMEOUT);
+    }
+
+    /** Creates a client that connects lazily, at first to the node with the index {@code first}. */
+    public ClusterClient(List<String> nodes, int first, boolean readsFromFollowers, Duration timeout) {
         this.nodes = List.copyOf(nodes);
+        this.at = first % nodes.size();
+        this.readsFromFollowers = readsFromFollowers;
+        this.timeout = timeout;
     }
 
     /**
@@ -28,53 +38,55 @@ final class ClusterClient implements AutoCloseable {
      */
     Object call(String... command) throws IOException, InterruptedException {
         while (true) {
-            Connection open = connection == null ? connect(nodes.get(next++ % nodes.size())) : connection;
-            if (open == null) {
-                continue;
-            }
-            Object reply;
-            try {
-                reply = open.call(List.of(command));
-            } catch (IOException e) {
-                disconnect();
-                throw e;
-            }
+            Object reply = callOnce(command);
             if (!(reply instanceof ErrorReply refusal)) {
                 return reply;
-            } else if (refusal.movedTo().isPresent()) {
-                disconnect();
-                connect(refusal.movedTo().get());
-            } else if (refusal.isTransient()) {
-                disconnect();
-                pause();
-            } else {
+            } else if (!refusal.isTransient()) {
                 throw new IllegalStateException(refusal.text() + " for " + String.join(" ", command));
+            } else if (refusal.movedTo().isEmpty()) {
+                TimeUnit.NANOSECONDS.sleep(RETRY_DELAY.toNanos());
             }
         }
     }
 
-    private @Nullable Connection connect(String address) throws InterruptedException {
+    /**
+     * Sends the command once. A node that is down or still starting yields a transient {@link ErrorReply}. Any error closes
+     * the connection, which also drops its watches, and selects another node.
+     *
+     * @throws IOException if the outcome is unknown
+     */
+    public Object callOnce(String... command) throws IOException {
+        boolean isSent = false;
         try {
-            connection = new Connection(address, REPLY_TIMEOUT);
-        } catch (IOException e) { // The node is down or still starting.
-            pause();
+            if (connection == null) {
+                connection = new Connection(nodes.get(at), timeout);
+                connection.call(List.of(readsFromFollowers ? "READONLY" : "READWRITE"));
+            }
+            isSent = true;
+            Object reply = connection.call(List.of(command));
+            if (reply instanceof ErrorReply refusal) {
+                switchTo(refusal.movedTo().map(nodes::indexOf).orElse(at + 1));
+            }
+            return reply;
+        } catch (IOException e) {
+            switchTo(at + 1);
+            if (isSent) {
+                throw e;
+            }
+            return new ErrorReply("TRYAGAIN " + e);
         }
-        return connection;
     }
 
-    private static void pause() throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(RETRY_DELAY.toNanos());
-    }
-
-    private void disconnect() {
-        if (connection != null) {
-            connection.close();
-            connection = null;
-        }
+    private void switchTo(int node) {
+        close();
+        at = node % nodes.size();
     }
 
     @Override
     public void close() {
-        disconnect();
+        if (connection != null) {
+            connection.close();
+            connection = null;
+        }
     }
 }

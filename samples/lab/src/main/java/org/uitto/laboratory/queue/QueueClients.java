@@ -1,11 +1,13 @@
 package org.uitto.laboratory.queue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.uitto.laboratory.internal.Polling;
 
 /** The producers and workers of one stream, each on its own thread, and their checker. */
 public final class QueueClients implements AutoCloseable {
@@ -13,7 +15,6 @@ public final class QueueClients implements AutoCloseable {
     static final String GROUP = "workers";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final long POLL_MILLIS = 25;
 
     private final List<String> nodes;
     private final QueueChecker checker = new QueueChecker();
@@ -30,9 +31,11 @@ public final class QueueClients implements AutoCloseable {
      *
      * @param pause each producer's delay between jobs
      */
-    public void start(int producerCount, Duration pause, int workerCount) throws IOException, InterruptedException {
+    public void start(int producerCount, Duration pause, int workerCount) throws InterruptedException {
         try (ClusterClient client = new ClusterClient(nodes)) {
             client.call("XGROUP", "CREATE", STREAM, GROUP, "0", "MKSTREAM");
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot create the queue's stream", e);
         }
         for (int i = 0; i < producerCount; i++) {
             producers.execute(new Producer(new ClusterClient(nodes), pause, checker));
@@ -49,10 +52,7 @@ public final class QueueClients implements AutoCloseable {
     /** Stops the producers, lets the workers finish, and returns the violations found. */
     public List<String> finish() throws InterruptedException {
         stop(producers);
-        long startNanos = System.nanoTime();
-        while (!checker.isComplete() && System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
+        Polling.holdsWithin(TIMEOUT, Polling.INTERVAL, checker::isComplete);
         stop(workers);
         return checker.violations(true);
     }

@@ -3,7 +3,6 @@ package org.uitto.laboratory.soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -37,20 +36,10 @@ public record ResourceSample(
         }
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(Files::isRegularFile)
-                    .mapToLong(ResourceSample::lengthOf)
+                    .mapToLong(file -> file.toFile().length())
                     .sum();
         } catch (IOException | UncheckedIOException e) {
             return 0; // A file was deleted during the scan; the next sample counts again.
-        }
-    }
-
-    private static long lengthOf(Path file) {
-        try {
-            return Files.size(file);
-        } catch (NoSuchFileException e) {
-            return 0; // The file was deleted after it was listed.
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

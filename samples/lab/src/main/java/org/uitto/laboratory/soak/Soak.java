@@ -1,187 +1,137 @@
 package org.uitto.laboratory.soak;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.uitto.Raft;
-import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
-import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.ReplicaStatuses;
-import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.replicated.ReplicaStatus;
-import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.ActorSystems;
+import java.util.function.Function;
+import org.uitto.laboratory.internal.Polling;
+import org.uitto.laboratory.internal.chart.Axis;
+import org.uitto.laboratory.internal.chart.Chart;
+import org.uitto.laboratory.internal.run.Latencies;
+import org.uitto.laboratory.internal.run.Preset;
+import org.uitto.laboratory.internal.run.Run;
+import org.uitto.laboratory.internal.run.Verdict;
 
-/**
- * A soak test that increments a counter continuously while one follower is killed, restarted and catches up. Used by
- * one thread.
- */
-final class Soak implements AutoCloseable {
-    /** The parameters of a run. */
-    record Plan(long additions, int inFlight, String settings, List<String> javaOptions) {}
-
-    /** The command latencies of one phase. */
-    record Phase(String name, Duration lasted, Histogram latencyNanos) {}
-
+/** The part that the soak presets share: it samples the nodes' resources during each phase, and reports them. */
+abstract class Soak<Reply> implements Preset {
     /**
-     * The result of a run.
+     * The parameters of a run.
      *
-     * @param acknowledged the number of acknowledged additions
-     * @param failed the number of additions that the client saw fail
-     * @param value the final value of the counter
-     * @param agreed whether all replicas reached the same state
+     * @param json whether samples are printed as JSON
+     * @param plot the file for the chart
      */
-    record Outcome(
-            List<Phase> phases,
-            List<ResourceSample> samples,
-            long acknowledged,
-            long failed,
-            long value,
-            boolean agreed) {
-        boolean isOk() {
-            return agreed && value >= acknowledged && value <= acknowledged + failed;
-        }
-    }
+    record Plan(long writes, int inFlight, boolean json, Optional<Path> plot) {}
 
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final double MIB = 1048576.0;
+    private static final int PLOT_WIDTH = 800;
+    private static final int PANEL_HEIGHT = 220;
 
-    private final Plan plan;
-    private final Consumer<ResourceSample> watcher;
-    private final LocalCluster cluster;
-    private final ActorSystem<Void> client;
-    private final ActorRef<Counter.Command> counter;
-    private final Recorder latencies = new Recorder(3);
-    private final LongAdder acknowledged = new LongAdder();
-    private final LongAdder failed = new LongAdder();
+    final Run run;
+    final Plan plan;
+    final Latencies<Reply> latencies = new Latencies<>();
+
+    /** The lines that precede the verdict. */
+    final List<String> summary = new ArrayList<>();
+
     private final List<ResourceSample> samples = new ArrayList<>();
-    private final List<Phase> phases = new ArrayList<>();
-    private final long startNanos = System.nanoTime();
 
-    Soak(Plan plan, Consumer<ResourceSample> watcher) {
+    Soak(Run run, Plan plan) {
+        this.run = run;
         this.plan = plan;
-        this.watcher = watcher;
-        this.cluster =
-                LocalCluster.create(SampleActor.COUNTER, new LocalCluster.Options(plan.settings(), plan.javaOptions()));
-        cluster.startAll();
-        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
-        this.counter = Raft.get(client).ref(Counter.Command.class, Counter.NAME);
     }
 
-    /** Runs the plan: a third of the additions with all nodes, a third while one is down, the rest while it catches up. */
-    Outcome run() throws InterruptedException, ExecutionException, TimeoutException {
-        await("the nodes elect a leader", "start", () -> replicas().areComplete());
-        ClosedLoopLoadGenerator<Counter.Command, Counter.Value> load = new ClosedLoopLoadGenerator<>(
-                client, counter, replyTo -> new Counter.Add(1, replyTo), REPLY_TIMEOUT, new Listener());
-        long third = plan.additions() / 3;
-        load.start(plan.inFlight());
-        phase("warm-up", () -> acknowledged.sum() >= plan.additions() / 8);
-        phase("all nodes", () -> acknowledged.sum() >= third);
-        String follower = follower();
-        cluster.kill(follower);
-        phase("one follower asleep", () -> acknowledged.sum() >= 2 * third);
-        cluster.start(follower);
-        long target = acknowledged.sum();
-        phase("the follower catches up", () -> applied(follower) >= target);
-        phase("all nodes again", () -> acknowledged.sum() >= plan.additions());
-        load.stop().get(STALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        await("the replicas agree", "end", () -> replicas().haveAppliedTheSame());
-        return new Outcome(
-                phases,
-                samples,
-                acknowledged.sum(),
-                failed.sum(),
-                value(),
-                replicas().haveSameState());
+    /** Measures the latencies during {@code action}, for the summary. */
+    final void measure(String name, Latencies.Action action)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        Latencies.Phase phase = latencies.during(action);
+        summary.add(String.format(
+                Locale.ROOT,
+                "%-26s %6.1f s  %8d/s  p50 %6.2f ms  p99 %6.2f ms  max %7.1f ms",
+                name,
+                phase.seconds(),
+                phase.perSecond(),
+                phase.micros(50) / 1e3,
+                phase.micros(99) / 1e3,
+                phase.micros(100) / 1e3));
     }
 
-    private void phase(String name, BooleanSupplier isOver) throws InterruptedException, TimeoutException {
-        latencies.getIntervalHistogram(); // Discard the previous phase's latencies.
-        long phaseStartNanos = System.nanoTime();
-        await(name, name, isOver);
-        phases.add(new Phase(
-                name, Duration.ofNanos(System.nanoTime() - phaseStartNanos), latencies.getIntervalHistogram()));
-    }
-
-    private void await(String what, String phase, BooleanSupplier condition)
-            throws InterruptedException, TimeoutException {
-        long lastCount = -1;
-        long deadlineNanos = System.nanoTime() + STALL_TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            ResourceSample sample =
-                    ResourceSample.of(cluster, (System.nanoTime() - startNanos) / 1e9, phase, acknowledged.sum());
-            samples.add(sample);
-            watcher.accept(sample);
-            if (sample.acknowledged() > lastCount) {
-                lastCount = sample.acknowledged();
-                deadlineNanos = System.nanoTime() + STALL_TIMEOUT.toNanos();
-            } else if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException("nothing was acknowledged for " + STALL_TIMEOUT.toMinutes()
-                        + " minutes, waiting until " + what);
+    /** Takes samples until the phase is over, which may take any time as long as writes are acknowledged. */
+    final void sampleUntil(String phase, BooleanSupplier isOver) throws InterruptedException, TimeoutException {
+        long before;
+        do {
+            before = latencies.acknowledged();
+            if (Polling.holdsWithin(STALL_TIMEOUT, SAMPLE_INTERVAL, () -> {
+                sample(phase);
+                return isOver.getAsBoolean();
+            })) {
+                return;
             }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
-        }
+        } while (latencies.acknowledged() > before);
+        throw new TimeoutException(
+                "nothing was acknowledged for " + STALL_TIMEOUT.toMinutes() + " minutes in the phase: " + phase);
     }
 
-    private String follower() {
-        Optional<String> leader = replicas().leader();
-        return LocalCluster.NODES.stream()
-                .filter(node -> !leader.equals(Optional.of(node)))
-                .findFirst()
-                .orElseThrow();
+    private void sample(String phase) {
+        ResourceSample sample = ResourceSample.of(run.cluster(), run.seconds(), phase, latencies.acknowledged());
+        samples.add(sample);
+        run.print(
+                plan.json()
+                        ? JSON.valueToTree(sample.fields()).toString()
+                        : sample.fields().toString());
     }
 
-    private long applied(String node) {
-        return replicas().of(node).map(ReplicaStatus::appliedIndex).orElse(0L);
+    /** Prints the summary, and adds the peak resource use to {@code figures}. */
+    final Verdict verdict(String figures, List<String> violations) {
+        summary.forEach(run::print);
+        String peaks = String.format(
+                Locale.ROOT,
+                " disk-max-mib=%.1f memory-max-mib=%.1f",
+                peakMebibytes(ResourceSample::diskBytes),
+                peakMebibytes(ResourceSample::memoryBytes));
+        return new Verdict("NOT OK", figures + peaks, violations);
     }
 
-    private ReplicaStatuses replicas() {
-        return ReplicaStatuses.ask(client, cluster, SampleActor.COUNTER, Duration.ofSeconds(2))
-                .join();
-    }
-
-    private long value() throws InterruptedException, ExecutionException, TimeoutException {
-        return AskPattern.<Counter.Command, Counter.Value>ask(
-                        counter, Counter.Get::new, REPLY_TIMEOUT, client.scheduler())
-                .toCompletableFuture()
-                .get(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .value();
-    }
-
-    /** Returns the last output of the nodes. */
-    String lastOutput() {
-        return cluster.lastOutput();
+    private double peakMebibytes(Function<ResourceSample, Map<String, Long>> resource) {
+        return samples.stream()
+                .flatMap(sample -> resource.apply(sample).values().stream())
+                .mapToDouble(bytes -> bytes / MIB)
+                .max()
+                .orElse(0);
     }
 
     @Override
-    public void close() {
-        ActorSystems.stop(client);
-        cluster.close();
+    public final void report() throws IOException {
+        if (plan.plot().isPresent()) {
+            double seconds = Math.max(1, samples.get(samples.size() - 1).seconds());
+            Axis time = Axis.linear(seconds, Axis.niceAbove(Math.max(1, seconds / 10)));
+            Chart chart = new Chart(time, PLOT_WIDTH, tick -> Chart.number(tick) + " s");
+            panel(chart, "Disk, MiB", ResourceSample::diskBytes);
+            panel(chart, "Memory of the process, MiB", ResourceSample::memoryBytes);
+            Files.writeString(plan.plot().get(), chart.document());
+        }
     }
 
-    private final class Listener implements ClosedLoopLoadGenerator.Listener<Counter.Value> {
-        @Override
-        public void onReply(long sentNanos, Counter.Value reply) {
-            latencies.recordValue(System.nanoTime() - sentNanos);
-            acknowledged.increment();
+    private void panel(Chart chart, String title, Function<ResourceSample, Map<String, Long>> resource) {
+        Map<String, List<Chart.Point>> curves = new TreeMap<>();
+        for (ResourceSample sample : samples) {
+            resource.apply(sample)
+                    .forEach((node, bytes) -> curves.computeIfAbsent("node " + node, added -> new ArrayList<>())
+                            .add(new Chart.Point(sample.seconds(), bytes / MIB, "")));
         }
-
-        @Override
-        public void onFailure(long sentNanos, Throwable failure) {
-            failed.increment();
-        }
+        chart.lines(title, PANEL_HEIGHT, Axis.upTo(peakMebibytes(resource)), curves);
     }
 }

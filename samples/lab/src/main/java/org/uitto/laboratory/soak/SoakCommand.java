@@ -1,18 +1,14 @@
 package org.uitto.laboratory.soak;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.uitto.tools.commandline.ExitCode;
+import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Run;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -32,37 +28,30 @@ public final class SoakCommand implements Callable<Integer> {
             uitto.journal.segment-size = 2 MiB
             """;
 
-    private static final int ETCD_KEYS = 10_000;
+    private static final String ETCD_SETTINGS = "include required(classpath(\"etcd-node.conf\"))";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--additions",
-            defaultValue = "2000000",
             paramLabel = "COUNT",
             description = "The number of additions. Default: ${DEFAULT-VALUE}.")
     private long additions = 2_000_000;
 
     @Option(
             names = "--in-flight",
-            defaultValue = "256",
             paramLabel = "COUNT",
             description = "The number of commands in flight. Default: ${DEFAULT-VALUE}.")
     private int inFlight = 256;
 
     @Option(
             names = "--log-kib",
-            defaultValue = "8192",
             paramLabel = "KIB",
             description = "The maximum size of a node's log. Default: ${DEFAULT-VALUE}.")
     private int logKib = 8192;
 
-    @Option(
-            names = "--heap-mib",
-            defaultValue = "128",
-            paramLabel = "MIB",
-            description = "The heap of each node. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--heap-mib", paramLabel = "MIB", description = "The heap of each node. Default: ${DEFAULT-VALUE}.")
     private int heapMib = 128;
 
     @Option(
@@ -79,97 +68,19 @@ public final class SoakCommand implements Callable<Integer> {
     private @Nullable Path plot;
 
     @Override
-    public Integer call() throws InterruptedException, ExecutionException, TimeoutException, IOException {
+    public Integer call() throws InterruptedException, IOException {
         if (additions < 3 || inFlight < 1 || logKib < 64 || heapMib < 64) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--additions must be 3 or more, --in-flight 1 or more, --log-kib and --heap-mib 64 or more.");
         }
-        PrintWriter out = spec.commandLine().getOut();
-        if (etcdPuts > 0) {
-            return runEtcdSoak(out);
-        }
-        String settings = SETTINGS.formatted(logKib * 3L / 4, logKib / 4L);
-        Soak.Plan plan = new Soak.Plan(additions, inFlight, settings, List.of("-Xmx" + heapMib + "m"));
-        ObjectMapper mapper = new ObjectMapper();
-        try (Soak soak = new Soak(plan, sample -> print(out, mapper, sample))) {
-            Soak.Outcome outcome = soak.run();
-            for (Soak.Phase phase : outcome.phases()) {
-                out.println(describe(phase));
-            }
-            out.printf(
-                    Locale.ROOT,
-                    "verdict: %s acknowledged=%d failed=%d counter=%d disk-max-mib=%.1f memory-max-mib=%.1f%n",
-                    outcome.isOk() ? "ok" : "NOT OK",
-                    outcome.acknowledged(),
-                    outcome.failed(),
-                    outcome.value(),
-                    largest(outcome.samples(), true),
-                    largest(outcome.samples(), false));
-            out.flush();
-            draw(outcome.samples());
-            return outcome.isOk() ? ExitCode.OK : ExitCode.FAILED;
-        }
-    }
-
-    private int runEtcdSoak(PrintWriter out)
-            throws InterruptedException, ExecutionException, TimeoutException, IOException {
-        EtcdSoak.Plan plan = new EtcdSoak.Plan(etcdPuts, ETCD_KEYS, inFlight, List.of("-Xmx" + heapMib + "m"));
-        ObjectMapper mapper = new ObjectMapper();
-        try (EtcdSoak soak = new EtcdSoak(plan, sample -> print(out, mapper, sample))) {
-            EtcdSoak.Outcome outcome = soak.run();
-            out.println(describe(new Soak.Phase("puts", outcome.lasted(), outcome.latencyNanos())));
-            outcome.longPauses()
-                    .forEach(pause -> out.println(
-                            "a pause of " + pause.lasted().toMillis() + " ms after " + pause.afterPuts() + " puts"));
-            out.printf(
-                    Locale.ROOT,
-                    "verdict: %s failed=%d longest-pause-ms=%d disk-max-mib=%.1f memory-max-mib=%.1f%n",
-                    outcome.failed() == 0 ? "ok" : "NOT OK",
-                    outcome.failed(),
-                    outcome.longestPause().toMillis(),
-                    largest(outcome.samples(), true),
-                    largest(outcome.samples(), false));
-            out.flush();
-            draw(outcome.samples());
-            return outcome.failed() == 0 ? ExitCode.OK : ExitCode.FAILED;
-        }
-    }
-
-    private void draw(List<ResourceSample> samples) throws IOException {
-        if (plot != null) {
-            Files.writeString(plot, new SoakPlot(samples).svg());
-        }
-    }
-
-    private static double largest(List<ResourceSample> samples, boolean disk) {
-        return samples.stream()
-                        .flatMap(sample -> (disk ? sample.diskBytes() : sample.memoryBytes()).values().stream())
-                        .mapToLong(Long::longValue)
-                        .max()
-                        .orElse(0)
-                / 1048576.0;
-    }
-
-    private void print(PrintWriter out, ObjectMapper mapper, ResourceSample sample) {
-        try {
-            out.println(json ? mapper.writeValueAsString(sample.fields()) : sample.fields());
-            out.flush();
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Unexpected failure writing JSON", e);
-        }
-    }
-
-    private static String describe(Soak.Phase phase) {
-        double seconds = phase.lasted().toNanos() / 1e9;
-        return String.format(
-                Locale.ROOT,
-                "%-26s %6.1f s  %8.0f/s  p50 %6.2f ms  p99 %6.2f ms  max %7.1f ms",
-                phase.name(),
-                seconds,
-                phase.latencyNanos().getTotalCount() / seconds,
-                phase.latencyNanos().getValueAtPercentile(50) / 1e6,
-                phase.latencyNanos().getValueAtPercentile(99) / 1e6,
-                phase.latencyNanos().getMaxValue() / 1e6);
+        boolean etcd = etcdPuts > 0;
+        String settings = etcd ? ETCD_SETTINGS : SETTINGS.formatted(logKib * 3L / 4, logKib / 4L);
+        LocalCluster.Options options = new LocalCluster.Options(settings, List.of("-Xmx" + heapMib + "m"));
+        Soak.Plan plan = new Soak.Plan(etcd ? etcdPuts : additions, inFlight, json, Optional.ofNullable(plot));
+        return Run.execute(
+                LocalCluster.create(etcd ? SampleActor.ETCD : SampleActor.COUNTER, options),
+                Run.linesTo(spec.commandLine().getOut()),
+                run -> etcd ? new EtcdSoak(run, plan) : new CounterSoak(run, plan));
     }
 }

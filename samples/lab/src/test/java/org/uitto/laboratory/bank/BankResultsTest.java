@@ -15,32 +15,33 @@ class BankResultsTest {
         results.counted(List.of(900L, 1_000L));
         results.counted(List.of(900L, 1_100L));
 
-        assertFalse(results.isOk());
+        assertFalse(results.verdict().isOk());
         assertTrue(
-                results.verdict().contains("audit 1 found a total of 1900, but 2000 were deposited"), results::verdict);
+                results.verdict().toString().contains("audit 1 found a total of 1900, but 2000 were deposited"),
+                results.verdict()::toString);
     }
 
     @Test
     void noAccountMayBeOverdrawn() {
         results.counted(List.of(-1L, 2_001L));
 
-        assertFalse(results.isOk());
+        assertFalse(results.verdict().isOk());
     }
 
     @Test
     void toleratesFailedCommandsDuringKillsButNotDuringMoves() {
         results.counted(List.of(900L, 1_100L));
         results.failed(new TimeoutException());
-        assertTrue(results.isOk(), results::verdict);
+        assertTrue(results.verdict().isOk(), results.verdict()::toString);
 
         results.enterPhase(BankResults.Phase.MOVES);
         results.failed(new TimeoutException());
 
-        assertFalse(results.isOk());
+        assertFalse(results.verdict().isOk());
     }
 
     @Test
     void aRunWithoutAnAuditFails() {
-        assertFalse(results.isOk());
+        assertFalse(results.verdict().isOk());
     }
 }

@@ -174,14 +174,6 @@ class HistoryPropertyChecksTest {
     }
 
     @Test
-    void scalesEndAtRoundNumbers() {
-        assertEquals(1, Timeline.niceAbove(1));
-        assertEquals(40, Timeline.niceAbove(21));
-        assertEquals(200, Timeline.niceAbove(101));
-        assertEquals(1000, Timeline.niceAbove(999));
-    }
-
-    @Test
     void rotatesKeysAfterEnoughOperations() {
         StoreKeys keys = new StoreKeys();
         for (int i = 0; i < 401; i++) {

@@ -39,8 +39,7 @@ class RunOutcomeTest {
                 20 * SECOND,
                 List.of(get(5, Outcome.OK), get(6, Outcome.FAIL), get(7, Outcome.UNKNOWN), get(9, Outcome.OK)),
                 List.of(new Operation<>("2", CounterClient.Input.ADD, 18 * SECOND, 19 * SECOND, Outcome.OK, 1L)),
-                List.of(new FaultRecord(
-                        Nemesis.KILL, "kill -9 a <the leader>", List.of("a"), 5 * SECOND, 8 * SECOND, 9 * SECOND)),
+                List.of(new FaultRecord(Nemesis.KILL, "kill -9 a <the leader>", 5 * SECOND, 8 * SECOND, 9 * SECOND)),
                 Map.of(Nemesis.FULL_DISK, "not root"),
                 List.of(
                         new Observation(SECOND, "a", NodeState.LEADER, 3),
@@ -54,7 +53,7 @@ class RunOutcomeTest {
 
         assertEquals(
                 "verdict: ok operations=5 acknowledged=3 failed=1 unknown=1 faults=1 longest-pause-ms=10500 seed=7",
-                run.verdict());
+                run.verdict().toString());
         assertEquals(4 * SECOND, Outages.of(run).longestNanos(5 * SECOND, 9 * SECOND));
         assertEquals(1, Outages.of(run).atLeast(5 * SECOND).size());
     }
@@ -65,7 +64,7 @@ class RunOutcomeTest {
                 run(new PropertyCheckResult("good", true, ""), new PropertyCheckResult("bad", false, "lost <it>"));
 
         assertFalse(run.isOk());
-        assertTrue(run.verdict().startsWith("verdict: failed "), run::verdict);
+        assertTrue(run.verdict().toString().startsWith("verdict: failed "), run.verdict()::toString);
         assertTrue(run.json().contains("{\"name\":\"bad\",\"ok\":false,\"detail\":\"lost <it>\"}"), run::json);
         assertTrue(run.json().contains("\"skipped\":{\"full-disk\":\"not root\"}"), run::json);
     }

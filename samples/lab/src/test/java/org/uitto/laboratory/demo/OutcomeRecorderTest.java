@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.cluster.OrderCheckingClient.Result;
+import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
@@ -45,11 +46,11 @@ class OutcomeRecorderTest {
         tally.onReply(0, new Counter.Value(1));
         tally.onFailure(0, new ReplicationException.UnknownOutcome(""));
 
-        assertTrue(DemoResult.of(tally, 1, true).isOk());
-        assertTrue(DemoResult.of(tally, 2, true).isOk());
+        assertTrue(tally.verdict(1, true, 0).isOk());
+        assertTrue(tally.verdict(2, true, 0).isOk());
         assertEquals(
                 "verdict: ok acknowledged=1 unknown=1 counter=2 failovers=0 failover-p50-ms=0 failover-max-ms=0 order-checked=0",
-                DemoResult.of(tally, 2, true).toString());
+                tally.verdict(2, true, 0).toString());
     }
 
     @Test
@@ -58,7 +59,7 @@ class OutcomeRecorderTest {
 
         assertEquals(
                 List.of("acknowledged additions are missing"),
-                DemoResult.of(tally, 0, true).violations());
+                tally.verdict(0, true, 0).violations());
     }
 
     @Test
@@ -67,7 +68,7 @@ class OutcomeRecorderTest {
 
         assertEquals(
                 List.of("the counter exceeds the number of possible additions"),
-                DemoResult.of(tally, 2, true).violations());
+                tally.verdict(2, true, 0).violations());
     }
 
     @Test
@@ -77,12 +78,12 @@ class OutcomeRecorderTest {
 
         assertEquals(
                 List.of("two increments of the counter returned the same value, 1"),
-                DemoResult.of(tally, 2, true).violations());
+                tally.verdict(2, true, 0).violations());
     }
 
     @Test
     void detectsDivergedReplicas() {
-        DemoResult verdict = DemoResult.of(tally, 0, false);
+        Verdict verdict = tally.verdict(0, false, 0);
 
         assertFalse(verdict.isOk());
         assertTrue(verdict.toString().startsWith("verdict: violated "), verdict.toString());
@@ -94,9 +95,9 @@ class OutcomeRecorderTest {
         tally.onOrderChecked(
                 Result.EMPTY.then(0, 0).then(1, 1).then(0, 1).then(1, 5).then(0, 7));
 
-        DemoResult verdict = DemoResult.of(tally, 0, true);
+        Verdict verdict = tally.verdict(0, true, 0);
         assertEquals(List.of(), verdict.violations());
-        assertEquals(5, verdict.orderChecked());
+        assertTrue(verdict.figures().endsWith(" order-checked=5"), verdict::figures);
     }
 
     @Test
@@ -106,6 +107,16 @@ class OutcomeRecorderTest {
         assertEquals(
                 List.of(
                         "commands were reordered: one returned 1, but a later one of the same sender found the counter at 0"),
-                DemoResult.of(tally, 0, true).violations());
+                tally.verdict(0, true, 0).violations());
+    }
+
+    @Test
+    void anExactRunAllowsNoUnknownOutcome() {
+        tally.onReply(0, new Counter.Value(1));
+        assertTrue(tally.verdict(1, true, 1).isOk());
+
+        tally.onFailure(0, new TimeoutException());
+
+        assertFalse(tally.verdict(2, true, 2).isOk());
     }
 }

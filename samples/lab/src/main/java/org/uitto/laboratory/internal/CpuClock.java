@@ -1,13 +1,13 @@
-package org.uitto.laboratory.journalbench;
+package org.uitto.laboratory.internal;
 
 import java.time.Duration;
 
 /** The CPU time of this process, user and system. */
-final class CpuClock {
+public final class CpuClock {
     private CpuClock() {}
 
     /** Returns the total of all threads so far. */
-    static Duration now() {
+    public static Duration now() {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 }

@@ -68,13 +68,12 @@ final class Checkout implements AutoCloseable {
         Path jar = Files.createDirectories(folder.resolve("samples/target")).resolve("uitto-samples.jar");
         writeJar(jar);
         Files.createSymbolicLink(folder.resolve("uitto-samples.jar"), jar);
-        writeArchive();
+        writeArchive(jar);
     }
 
     /** Creates the archive by starting and stopping a node. */
-    private void writeArchive() {
-        start("java -XX:ArchiveClassesAtExit=" + ARCHIVE
-                + " -jar samples/target/uitto-samples.jar node --config config/node-a.conf");
+    private void writeArchive(Path jar) {
+        start("java -XX:ArchiveClassesAtExit=" + ARCHIVE + " -jar '" + jar + "' node --config config/node-a.conf");
         Process node = Objects.requireNonNull(nodes.get("a"));
         await().until(() -> logOf("a").contains("ready at ") || !node.isAlive());
         stop("a");
@@ -83,15 +82,14 @@ final class Checkout implements AutoCloseable {
 
     /**
      * Writes a jar that runs the classes on this test's class path. Class directories are packed into jars, because the
-     * JVM archives only those.
+     * JVM archives only those, and only if the manifest names them by a relative path.
      */
     private void writeJar(Path jar) throws IOException {
         ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
         List<String> classPath = new ArrayList<>();
         for (String entry : LocalCluster.OWN_CLASS_PATH.split(File.pathSeparator, -1)) {
-            Path packed = Path.of(entry);
-            if (Files.isDirectory(packed)) {
-                packed = jar.resolveSibling("part" + classPath.size() + ".jar");
+            Path packed = jar.resolveSibling("part" + classPath.size() + ".jar");
+if (Files.isDirectory(Path.of(entry))) {
                 tool.run(
                         System.out,
                         System.err,
@@ -102,8 +100,8 @@ final class Checkout implements AutoCloseable {
                         "-C",
                         entry,
                         ".");
-            }
-            classPath.add(packed.toUri().toString());
+            } else { Files.createSymbolicLink(packed, Path.of(entry).toAbsolutePath()); }
+classPath.add(packed.getFileName().toString());
         }
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");

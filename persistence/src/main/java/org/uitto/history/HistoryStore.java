@@ -15,7 +15,6 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
-import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.Recovery;
@@ -26,7 +25,7 @@ import org.uitto.history.HistoryNotice.Added;
 import org.uitto.history.HistoryNotice.Opened;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.store.LogStore;
+import org.uitto.log.store.internal.LogJournalActor;
 
 /**
  * Stores pages of events in a Pekko journal for the retention period, and looks them up. Each page is one journal
@@ -36,7 +35,7 @@ import org.uitto.log.store.LogStore;
  * after the last durable page.
  */
 @InternalApi
-public final class HistoryStore extends AbstractPersistentActor {
+public final class HistoryStore extends LogJournalActor {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
     private static final long MAX_CHECK_MILLIS = Duration.ofHours(1).toMillis();
 
@@ -130,17 +129,6 @@ public final class HistoryStore extends AbstractPersistentActor {
     @Override
     public String persistenceId() {
         return setup.persistenceId();
-    }
-
-    @Override
-    public String journalPluginId() {
-        // Called by the superclass's constructor, when no field of this class is set yet.
-        return getContext().getSystem().settings().config().getString(LogStore.JOURNAL_SETTING);
-    }
-
-    @Override
-    public String snapshotPluginId() {
-        return "pekko.persistence.no-snapshot-store";
     }
 
     @Override

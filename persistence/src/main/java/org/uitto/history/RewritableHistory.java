@@ -12,16 +12,13 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SupervisorStrategy;
 import org.apache.pekko.actor.Terminated;
 import org.apache.pekko.annotation.InternalApi;
-import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
-import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
-import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.history.HistoryStore.HistorySetup;
-import org.uitto.log.store.LogStore;
+import org.uitto.log.store.internal.LogJournalActor;
 
 /**
  * A {@link HistoryStore} whose pages can be rewritten. A journal deletes only prefixes, so the pages alternate between
@@ -32,7 +29,7 @@ import org.uitto.log.store.LogStore;
  * <p>Accepts {@link HistoryStore.Add} and {@link HistoryStore.Find}. Stops if the current store or its own journal fails.
  */
 @InternalApi
-public final class RewritableHistory extends AbstractPersistentActor {
+public final class RewritableHistory extends LogJournalActor {
     /**
      * Replaces each page, including those that are added until it is done. Only one rewrite may be in progress.
      *
@@ -93,22 +90,6 @@ public final class RewritableHistory extends AbstractPersistentActor {
     @Override
     public String persistenceId() {
         return HistoryStore.relatedPersistenceId(setup.persistenceId(), "slot");
-    }
-
-    @Override
-    public String journalPluginId() {
-        // Called by the superclass's constructor, when no field of this class is set yet.
-        return getContext().getSystem().settings().config().getString(LogStore.JOURNAL_SETTING);
-    }
-
-    @Override
-    public String snapshotPluginId() {
-        return "pekko.persistence.no-snapshot-store";
-    }
-
-    @Override
-    public Recovery recovery() {
-        return Recovery.create(SnapshotSelectionCriteria.none());
     }
 
     @Override

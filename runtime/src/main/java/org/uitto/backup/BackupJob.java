@@ -7,14 +7,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.uitto.backup.BackupSummary.Contents;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
@@ -147,7 +150,7 @@ final class BackupJob {
     }
 
     private Collection<GroupId> groups() throws IOException {
-        Backups.Discovery found = found();
+        Discovery found = found();
         Collection<GroupId> present = found.groups();
         unresponsive.addAll(found.silent());
         if (present.isEmpty()) {
@@ -166,14 +169,14 @@ final class BackupJob {
     }
 
     /** Retries until some node reports a group, or until the command timeout has passed. */
-    private Backups.Discovery found() {
+    private Discovery found() {
         long startNanos = platform.nanoTime();
-        Backups.Discovery found = Backups.discover(platform, backupCluster, request.timeout());
+        Discovery found = discover(platform, backupCluster, request.timeout());
         while (found.groups().isEmpty()
                 && platform.nanoTime() - startNanos
                         < backupCluster.discoveryTimeout().toNanos()) {
             platform.sleep(RETRY_INTERVAL);
-            found = Backups.discover(platform, backupCluster, request.timeout());
+            found = discover(platform, backupCluster, request.timeout());
         }
         return found;
     }
@@ -185,7 +188,7 @@ final class BackupJob {
         SnapshotAndLogCopier copy =
                 new SnapshotAndLogCopier(platform, backupCluster, group, request.timeout(), unresponsive);
         for (int attempt = 1; ; attempt++) {
-            SnapshotAndLogCopier.Source source = copy.source(needsSnapshot);
+            BackupSourceSelector.Source source = copy.source(needsSnapshot);
             boolean isIncremental = earlier.isPresent()
                     && copy.reachesBackTo(
                             source, earlier.get().last(), earlier.get().configuration());
@@ -209,7 +212,7 @@ final class BackupJob {
     private static boolean tryWrite(
             SnapshotAndLogCopier copy,
             BackupWriter writer,
-            SnapshotAndLogCopier.Source source,
+            BackupSourceSelector.Source source,
             LogPosition after,
             int attempt)
             throws IOException {
@@ -221,5 +224,41 @@ final class BackupJob {
             }
             return false;
         }
+    }
+
+    /**
+     * The result of discovering the cluster's groups.
+     *
+     * @param groups the groups that any responding node has a replica of
+     * @param silent the addresses of members that did not reply
+     */
+    private record Discovery(SortedSet<GroupId> groups, SortedSet<String> silent) {}
+
+    /**
+     * Discovers all groups. Follows the member lists from node to node, because each group may have different members.
+     */
+    private static Discovery discover(Platform platform, BackupCluster cluster, Duration timeout) {
+        Discovery found = new Discovery(new TreeSet<>(), new TreeSet<>());
+        Set<String> asked = new HashSet<>();
+        Set<String> next = new TreeSet<>(cluster.contacts());
+        while (!next.isEmpty()) {
+            Map<String, CompletableFuture<Optional<Map<GroupId, Set<String>>>>> replies = new TreeMap<>();
+            next.forEach(contact -> replies.put(
+                    contact,
+                    cluster.groups(contact, timeout)
+                            .handle((groups, failure) -> Optional.ofNullable(groups))
+                            .toCompletableFuture()));
+            asked.addAll(next);
+            next.clear();
+            replies.forEach((contact, reply) -> platform.join(reply)
+                    .ifPresentOrElse(
+                            groups -> groups.forEach((group, members) -> {
+                                found.groups().add(group);
+                                next.addAll(members);
+                            }),
+                            () -> found.silent().add(contact)));
+            next.removeAll(asked);
+        }
+        return found;
     }
 }

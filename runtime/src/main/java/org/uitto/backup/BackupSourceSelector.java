@@ -1,15 +1,24 @@
 package org.uitto.backup;
 
 import java.util.List;
-import org.uitto.backup.SnapshotAndLogCopier.Source;
+import java.util.Optional;
+import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
+import org.uitto.log.SnapshotInfo;
 
 /**
  * Selects the replicas that a backup may copy from. A node that is left over from another history of the group may have a longer log than any
  * current one. Histories are told apart by the storages in their configurations, which a restore, a recovery and a fresh start all replace.
  */
 final class BackupSourceSelector {
+    /** A replica to copy from, with the range of its committed data. */
+    record Source(String contact, Extent extent, Optional<SnapshotInfo> snapshot) {
+        Configuration configuration() {
+            return Configuration.ofBytes(extent.configuration());
+        }
+    }
+
     private BackupSourceSelector() {}
 
     /**

@@ -5,21 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.log.GroupId;
 import org.uitto.platform.Platform;
 
 /** Creates backups of a running cluster, from any actor system that can reach it. Thread-safe. */
@@ -70,41 +63,5 @@ public final class Backups {
                     }
                 },
                 executor);
-    }
-
-    /**
-     * The result of discovering the cluster's groups.
-     *
-     * @param groups the groups that any responding node has a replica of
-     * @param silent the addresses of members that did not reply
-     */
-    record Discovery(SortedSet<GroupId> groups, SortedSet<String> silent) {}
-
-    /**
-     * Discovers all groups. Follows the member lists from node to node, because each group may have different members.
-     */
-    static Discovery discover(Platform platform, BackupCluster cluster, Duration timeout) {
-        Discovery found = new Discovery(new TreeSet<>(), new TreeSet<>());
-        Set<String> asked = new HashSet<>();
-        Set<String> next = new TreeSet<>(cluster.contacts());
-        while (!next.isEmpty()) {
-            Map<String, CompletableFuture<Optional<Map<GroupId, Set<String>>>>> replies = new TreeMap<>();
-            next.forEach(contact -> replies.put(
-                    contact,
-                    cluster.groups(contact, timeout)
-                            .handle((groups, failure) -> Optional.ofNullable(groups))
-                            .toCompletableFuture()));
-            asked.addAll(next);
-            next.clear();
-            replies.forEach((contact, reply) -> platform.join(reply)
-                    .ifPresentOrElse(
-                            groups -> groups.forEach((group, members) -> {
-                                found.groups().add(group);
-                                next.addAll(members);
-                            }),
-                            () -> found.silent().add(contact)));
-            next.removeAll(asked);
-        }
-        return found;
     }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.uitto.backup.SnapshotAndLogCopier.Source;
+import org.uitto.backup.BackupSourceSelector.Source;
 import org.uitto.history.EventPage;
 
 /** Copies the events that a group keeps from before its snapshot into a backup. What one replica lacks is taken from another. Blocks its thread. */

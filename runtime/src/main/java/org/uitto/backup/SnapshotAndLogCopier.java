@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.backup.BackupSourceSelector.Source;
 import org.uitto.backup.KeeperMessage.Entries;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetEntries;
@@ -49,13 +50,6 @@ final class SnapshotAndLogCopier {
 
     /** The copy is throttled only for this long, because the node's log grows while its snapshot is being read. */
     private static final long THROTTLE_DURATION_NANOS = Duration.ofSeconds(60).toNanos();
-
-    /** A replica to copy from, with the range of its committed data. */
-    record Source(String contact, Extent extent, Optional<SnapshotInfo> snapshot) {
-        Configuration configuration() {
-            return Configuration.ofBytes(extent.configuration());
-        }
-    }
 
     private final BackupCluster cluster;
     private final Platform platform;

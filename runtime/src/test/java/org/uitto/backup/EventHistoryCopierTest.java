@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
+import org.uitto.backup.BackupSourceSelector.Source;
 import org.uitto.backup.KeeperMessage.Extent;
-import org.uitto.backup.SnapshotAndLogCopier.Source;
 import org.uitto.history.EventPage;
 import org.uitto.log.LogPosition;
 

@@ -151,11 +151,6 @@ final class GroupBuffer {
         return base > start;
     }
 
-    /** The segment offset of the group. */
-    int start() {
-        return start;
-    }
-
     /** The segment offset of the next record. */
     int end() {
         return base + bytes.position();

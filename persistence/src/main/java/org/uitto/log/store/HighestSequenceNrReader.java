@@ -1,13 +1,13 @@
 package org.uitto.log.store;
 
 import org.apache.pekko.actor.Props;
-import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Recovery;
+import org.uitto.log.store.internal.LogJournalActor;
 
 /**
  * Replies to any message with the highest sequence number of a log in the journal, as a {@link Long}. Writes nothing.
  */
-final class HighestSequenceNrReader extends AbstractPersistentActor {
+final class HighestSequenceNrReader extends LogJournalActor {
     private final String persistenceId;
 
     private HighestSequenceNrReader(String persistenceId) {
@@ -21,16 +21,6 @@ final class HighestSequenceNrReader extends AbstractPersistentActor {
     @Override
     public String persistenceId() {
         return persistenceId;
-    }
-
-    @Override
-    public String journalPluginId() {
-        return getContext().getSystem().settings().config().getString(LogStore.JOURNAL_SETTING);
-    }
-
-    @Override
-    public String snapshotPluginId() {
-        return "pekko.persistence.no-snapshot-store";
     }
 
     @Override

@@ -11,12 +11,9 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
-import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
-import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
-import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +40,7 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
+import org.uitto.log.store.internal.LogJournalActor;
 
 /**
  * Persists one replica's log. Term, vote and entries share one persistence id, so they are totally ordered: if a write
@@ -56,7 +54,7 @@ import org.uitto.log.store.LogNotice.Recovered;
  * them (term, vote, incarnation and storage record) is rewritten together with the compaction.
  */
 @InternalApi
-public final class LogStore extends AbstractPersistentActor {
+public final class LogStore extends LogJournalActor {
     private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
 
     /** The setting that names the journal plugin. */
@@ -156,22 +154,6 @@ public final class LogStore extends AbstractPersistentActor {
     @Override
     public String persistenceId() {
         return persistenceId;
-    }
-
-    @Override
-    public String journalPluginId() {
-        // Called by the superclass's constructor, when no field of this class is set yet.
-        return getContext().getSystem().settings().config().getString(JOURNAL_SETTING);
-    }
-
-    @Override
-    public String snapshotPluginId() {
-        return "pekko.persistence.no-snapshot-store";
-    }
-
-    @Override
-    public Recovery recovery() {
-        return Recovery.create(SnapshotSelectionCriteria.none());
     }
 
     @Override

@@ -5,19 +5,17 @@ import java.util.function.IntConsumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.persistence.AbstractPersistentActor;
-import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
-import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.uitto.internal.settings.StoredGroups;
 import org.uitto.log.NodeId;
+import org.uitto.log.store.internal.LogJournalActor;
 import scala.Option;
 
 /**
  * Persists the {@link ClusterVersion} in this node's journal, under an id that earlier releases ignore. A failed write is not repeated:
  * the logs have the version too, and it is saved again after the next start.
  */
-final class ClusterVersionStore extends AbstractPersistentActor {
+final class ClusterVersionStore extends LogJournalActor {
     private static final int NO_RECORD = -1;
 
     private final NodeId node;
@@ -39,21 +37,6 @@ final class ClusterVersionStore extends AbstractPersistentActor {
     @Override
     public String persistenceId() {
         return "uitto/protocol/version/" + node;
-    }
-
-    @Override
-    public String journalPluginId() {
-        return getContext().getSystem().settings().config().getString("uitto.log.journal");
-    }
-
-    @Override
-    public String snapshotPluginId() {
-        return "pekko.persistence.no-snapshot-store";
-    }
-
-    @Override
-    public Recovery recovery() {
-        return Recovery.create(SnapshotSelectionCriteria.none());
     }
 
     @Override

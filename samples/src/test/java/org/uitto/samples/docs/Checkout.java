@@ -89,7 +89,7 @@ final class Checkout implements AutoCloseable {
         List<String> classPath = new ArrayList<>();
         for (String entry : LocalCluster.OWN_CLASS_PATH.split(File.pathSeparator, -1)) {
             Path packed = jar.resolveSibling("part" + classPath.size() + ".jar");
-if (Files.isDirectory(Path.of(entry))) {
+            if (Files.isDirectory(Path.of(entry))) {
                 tool.run(
                         System.out,
                         System.err,
@@ -100,8 +100,10 @@ if (Files.isDirectory(Path.of(entry))) {
                         "-C",
                         entry,
                         ".");
-            } else { Files.createSymbolicLink(packed, Path.of(entry).toAbsolutePath()); }
-classPath.add(packed.getFileName().toString());
+            } else {
+                Files.createSymbolicLink(packed, Path.of(entry).toAbsolutePath());
+            }
+            classPath.add(packed.getFileName().toString());
         }
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");

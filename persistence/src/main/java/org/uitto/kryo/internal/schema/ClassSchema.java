@@ -32,10 +32,6 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
         PAIRS
     }
 
-    ClassSchema(int id, Form form) {
-        this(id, form, List.of(), List.of());
-    }
-
     @SuppressWarnings("EnumOrdinal")
     public // The order is part of the format.
     void write(Output output) {

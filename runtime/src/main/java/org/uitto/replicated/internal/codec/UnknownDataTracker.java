@@ -37,10 +37,6 @@ public final class UnknownDataTracker {
     private Extent extent = Extent.NONE;
     private Optional<NodeId> upToDateNode = Optional.empty();
 
-    Extent extent() {
-        return extent;
-    }
-
     public boolean isEmpty() {
         return extent == Extent.NONE;
     }

@@ -7,39 +7,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups.Wanted;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.terminal.Terminal;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code backup}: writes an online backup of replicated actors to a file. */
 @Command(
         name = "backup",
         description =
                 "Writes an online backup of GROUP, or of all groups, to FILE. It contains everything acknowledged before the start, including sessions and timers. With --every, FILE is a folder that receives periodic backups.")
-public final class BackupCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
-
+public final class BackupCommand extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = "GROUP|all",
@@ -108,7 +94,7 @@ public final class BackupCommand implements Callable<Integer> {
                                     create(raft, new Wanted(groups, target, earlier, cluster.timeout()), null);
                                     return Files.isRegularFile(target); // The file may still lack some groups.
                                 },
-                                spec.commandLine().getErr()::println));
+                                this::printError));
     }
 
     private int toPipe(List<String> groups) {
@@ -131,9 +117,7 @@ public final class BackupCommand implements Callable<Integer> {
     private int create(Raft raft, Wanted request, @Nullable PipedBackupTempFile pipe) {
         Path name = pipe == null ? request.file() : file;
         PrintWriter err = spec.commandLine().getErr();
-        PrintWriter out = PipedBackupTempFile.isStandardStream(name)
-                ? err
-                : spec.commandLine().getOut();
+        PrintWriter out = PipedBackupTempFile.isStandardStream(name) ? err : out();
         try {
             BackupReport report = raft.operations()
                     .backups()

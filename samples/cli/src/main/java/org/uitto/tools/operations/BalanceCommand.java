@@ -1,11 +1,9 @@
 package org.uitto.tools.operations;
 
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,30 +18,17 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balance}: distributes the replicas and leaders of a cluster evenly over its nodes. */
 @Command(
         name = "balance",
         description =
                 "Moves replicas and leaders until they are evenly distributed over the nodes, without downtime. Without --yes it only prints the plan. It can be interrupted at any time and run again.")
-public final class BalanceCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
-
+public final class BalanceCommand extends ClusterCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "NODE=HOST:PORT",
@@ -101,7 +86,7 @@ public final class BalanceCommand implements Callable<Integer> {
             BalancePlan plan = plan(balancing, goal);
             if (plan.obstacle().isPresent()) {
                 String reason = plan.obstacle().get();
-                format.printJson(out(), () -> line(null, "refused", reason));
+                printJson(() -> line(null, "refused", reason));
                 printError("Refused, and nothing has changed: " + reason);
                 return ExitCode.FAILED;
             }
@@ -143,8 +128,7 @@ public final class BalanceCommand implements Callable<Integer> {
         if (!format.isJson()) {
             BalanceTable.of(plan).forEach(out()::println);
         }
-        format.printText(
-                out(),
+        printText(
                 plan.moves().isEmpty()
                         ? "The cluster is balanced: nothing to move."
                         : "Nothing was changed. To do this, run it again with --yes.");
@@ -159,7 +143,7 @@ public final class BalanceCommand implements Callable<Integer> {
                         .toCompletableFuture()
                         .join(),
                 (move, number, count) -> {
-                    format.printText(out(), number + " of " + count + ": " + describe(move) + ".");
+                    printText(number + " of " + count + ": " + describe(move) + ".");
                     return execute(balancing, move);
                 },
                 System::nanoTime);
@@ -169,12 +153,10 @@ public final class BalanceCommand implements Callable<Integer> {
         if (plan.obstacle().isEmpty()
                 && plan.moves().isEmpty()
                 && plan.remarks().isEmpty()) {
-            format.printText(out(), "The cluster is balanced." + releasedNodesText);
+            printText("The cluster is balanced." + releasedNodesText);
             if (!added.isEmpty() || leaving != null) {
-                format.printText(
-                        out(),
-                        "Set uitto.members to " + plan.shares().keySet()
-                                + " on each of these nodes before its next restart.");
+                printText("Set uitto.members to " + plan.shares().keySet()
+                        + " on each of these nodes before its next restart.");
             }
             return ExitCode.OK;
         }
@@ -222,7 +204,7 @@ public final class BalanceCommand implements Callable<Integer> {
     }
 
     private void printJson(Move move, String result, String reason) {
-        format.printJson(out(), () -> line(move, result, reason));
+        printJson(() -> line(move, result, reason));
     }
 
     /**
@@ -238,13 +220,5 @@ public final class BalanceCommand implements Callable<Integer> {
                 .put("leaving", move == null ? null : move.leaving())
                 .put("leader", move == null ? null : move.leader())
                 .put("reason", reason);
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
-
-    private void printError(String text) {
-        spec.commandLine().getErr().println(text);
     }
 }

@@ -3,7 +3,6 @@ package org.uitto.tools.operations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.uitto.Raft;
@@ -14,30 +13,17 @@ import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code erase}: erases an entity permanently, or reports the progress of its erasure. */
 @Command(
         name = "erase",
         description =
                 "Erases the state and the events of an entity from the disks of all members. This cannot be undone. Without --yes it only reports whether the entity was erased, and which members still have its data.")
-public final class EraseCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
-
+public final class EraseCommand extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "TYPE", description = "The name of the entity type.")
     private String type = "";
 
@@ -116,28 +102,22 @@ public final class EraseCommand implements Callable<Integer> {
 
     private int fail(String result, String reason, int exitCode) {
         printJson(result, new ErasureStatus(false, List.of()), reason);
-        spec.commandLine().getErr().println(reason);
+        printError(reason);
         return exitCode;
     }
 
     private void printJson(String result, ErasureStatus status, String reason) {
-        format.printJson(
-                spec.commandLine().getOut(),
-                () -> new JsonLine()
-                        .put("type", type)
-                        .put("id", id)
-                        .put("result", result)
-                        .put(
-                                "outstanding",
-                                status.outstanding().stream()
-                                        .map(member -> new JsonLine()
-                                                .put("node", member.node())
-                                                .put("reason", member.reason()))
-                                        .toList())
-                        .put("reason", reason));
-    }
-
-    private void printText(String text) {
-        format.printText(spec.commandLine().getOut(), text);
+        printJson(() -> new JsonLine()
+                .put("type", type)
+                .put("id", id)
+                .put("result", result)
+                .put(
+                        "outstanding",
+                        status.outstanding().stream()
+                                .map(member -> new JsonLine()
+                                        .put("node", member.node())
+                                        .put("reason", member.reason()))
+                                .toList())
+                .put("reason", reason));
     }
 }

@@ -4,32 +4,18 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.uitto.log.GroupId;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code groups}: lists the groups of a running cluster. */
 @Command(
         name = "groups",
         description =
                 "Lists the groups of a running cluster, with the leader and the replicas of each. With --nodes it prints a column for each node.")
-public final class GroupsCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
-
+public final class GroupsCommand extends ClusterCommand {
     @Option(names = "--nodes", description = "Show each node's role in each group, including moves in progress.")
     private boolean byNodes;
 
@@ -38,7 +24,7 @@ public final class GroupsCommand implements Callable<Integer> {
         ClusterView view = cluster.withClient(raft -> ClusterView.query(raft, cluster.timeout()));
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "LEADER", "REPLICAS"));
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         for (GroupId group : view.groups()) {
             List<String> nodes = view.replicas().stream()
                     .filter(replica -> replica.group().equals(group) && !view.isNonMember(replica))
@@ -59,7 +45,7 @@ public final class GroupsCommand implements Callable<Integer> {
             format.printText(out, PlacementTable.LEGEND);
         }
         List<String> problems = view.problems();
-        problems.forEach(spec.commandLine().getErr()::println);
+        problems.forEach(this::printError);
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 }

@@ -1,10 +1,8 @@
 package org.uitto.tools.operations;
 
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
@@ -14,29 +12,16 @@ import org.uitto.recovery.Recovery;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code recover}: recovers groups that have permanently lost a majority of their nodes. */
 @Command(
         name = "recover",
         description =
                 "Recovers GROUP, or all groups, from the surviving nodes' data after a majority of the nodes is permanently lost. Without --yes it only prints what the survivors have, and what would be lost.")
-public final class RecoverCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
-
+public final class RecoverCommand extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = "GROUP|all",
@@ -107,8 +92,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }));
         if (!yes && !possible.isEmpty()) {
             possible.forEach(plan -> printJson(plan, "preview", ""));
-            format.printText(
-                    out(),
+            printText(
                     "Nothing was changed. Copy the data folders of these nodes first, if you can. To do this, run it again with --yes.");
             return isOk ? ExitCode.OK : ExitCode.FAILED;
         }
@@ -120,7 +104,7 @@ public final class RecoverCommand implements Callable<Integer> {
             isOk &= outcome.result() == RecoveryOutcome.Result.DONE;
             printJson(plan, StatusTable.kebabCase(outcome.result()), outcome.reason());
             switch (outcome.result()) {
-                case DONE -> format.printText(out(), RecoveryText.done(plan));
+                case DONE -> printText(RecoveryText.done(plan));
                 case PARTLY_DONE -> printError(plan.actor() + " is partly recovered. " + outcome.reason());
                 case REFUSED -> printError(plan.actor() + ": refused, and nothing has changed. " + outcome.reason());
                 case UNKNOWN -> printError(plan.actor() + ": " + outcome.reason());
@@ -133,14 +117,6 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void printJson(RecoveryPlan plan, String result, String reason) {
-        format.printJson(out(), () -> RecoveryJson.of(plan, result, reason));
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
-
-    private void printError(String text) {
-        spec.commandLine().getErr().println(text);
+        printJson(() -> RecoveryJson.of(plan, result, reason));
     }
 }

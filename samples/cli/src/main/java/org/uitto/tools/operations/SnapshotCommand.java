@@ -3,7 +3,6 @@ package org.uitto.tools.operations;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
@@ -13,29 +12,16 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.text.internal.NameSuggester;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ClusterView.Replica;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code snapshot}: makes the replicas of a group take a snapshot now. */
 @Command(
         name = "snapshot",
         description =
                 "Makes the replica of GROUP on NODE, or on each node in turn, take a snapshot now and compact its log as far as retention allows. Replicas also do this automatically as their logs grow.")
-public final class SnapshotCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
-
+public final class SnapshotCommand extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = AllGroupsArgument.LABEL,
@@ -148,21 +134,11 @@ public final class SnapshotCommand implements Callable<Integer> {
     }
 
     private void printJson(GroupId group, @Nullable NodeId on, String result, Optional<Long> index, String reason) {
-        format.printJson(
-                spec.commandLine().getOut(),
-                () -> new JsonLine()
-                        .put("group", group)
-                        .put("node", on)
-                        .put("result", result)
-                        .put("index", index)
-                        .put("reason", reason));
-    }
-
-    private void printText(String text) {
-        format.printText(spec.commandLine().getOut(), text);
-    }
-
-    private void printError(String text) {
-        spec.commandLine().getErr().println(text);
+        printJson(() -> new JsonLine()
+                .put("group", group)
+                .put("node", on)
+                .put("result", result)
+                .put("index", index)
+                .put("reason", reason));
     }
 }

@@ -1,10 +1,8 @@
 package org.uitto.tools.operations;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -23,33 +21,20 @@ import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.SplitPlanner.Step;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code split}: divides the slices of an entity type among more groups, or lists its groups. */
 @Command(
         name = "split",
         description =
                 "Splits a GROUP of entities in the middle, or a GROUP or an entity TYPE as the options specify, without downtime. This cannot be undone. Without --yes it only prints the plan. With only a TYPE, it lists the type's groups.")
-public final class SplitCommand implements Callable<Integer> {
+public final class SplitCommand extends ClusterCommand {
     private static final Pattern ENTITY_GROUP = Pattern.compile("entities[0-9]*-(.{1,80})");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
 
     @Parameters(
             index = "0",
@@ -134,7 +119,7 @@ public final class SplitCommand implements Callable<Integer> {
                         new TimeoutException(
                                 EntityGroupTable.describe(key, layout.pending().get())));
             }
-            format.printText(out(), "Nothing to split: the groups are as requested.");
+            printText("Nothing to split: the groups are as requested.");
             return ExitCode.OK;
         }
         return yes ? execute(system, key, steps) : preview(Raft.get(system), key, layout, steps);
@@ -193,9 +178,9 @@ public final class SplitCommand implements Callable<Integer> {
         layout.pending().ifPresent(split -> printError(EntityGroupTable.describe(key, split)));
         for (Step step : steps) {
             printJson(step, null, "preview", "");
-            format.printText(out(), describe(step, "a new group"));
+            printText(describe(step, "a new group"));
         }
-        format.printText(out(), "Nothing was changed. A split cannot be undone. To do this, run it again with --yes.");
+        printText("Nothing was changed. A split cannot be undone. To do this, run it again with --yes.");
         return ExitCode.OK;
     }
 
@@ -213,14 +198,14 @@ public final class SplitCommand implements Callable<Integer> {
                 return fail(step, e.getCause() == null ? e : e.getCause());
             }
             printJson(step, last, "done", "");
-            format.printText(out(), (i + 1) + " of " + steps.size() + ": " + describe(step, last) + ".");
+            printText((i + 1) + " of " + steps.size() + ": " + describe(step, last) + ".");
         }
         ClusterView view = awaitHosted(Raft.get(system), new GroupId(key.group()), new GroupId(last));
         steps.stream()
                 .map(Step::parent)
                 .distinct()
                 .forEach(parent -> snapshot(Raft.get(system), view, new GroupId(parent)));
-        format.printText(out(), "Done. Run \"balance\" to distribute the groups over the nodes.");
+        printText("Done. Run \"balance\" to distribute the groups over the nodes.");
         return ExitCode.OK;
     }
 
@@ -261,22 +246,12 @@ public final class SplitCommand implements Callable<Integer> {
 
     private void printJson(@Nullable Step step, @Nullable String group, String result, String reason) {
         Optional<Step> known = Optional.ofNullable(step);
-        format.printJson(
-                out(),
-                () -> new JsonLine()
-                        .put("group", known.map(Step::parent))
-                        .put("result", result)
-                        .put("new_group", group)
-                        .put("min_slice", known.map(Step::minSlice))
-                        .put("max_slice", known.map(Step::maxSlice))
-                        .put("reason", reason));
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
-
-    private void printError(String text) {
-        spec.commandLine().getErr().println(text);
+        printJson(() -> new JsonLine()
+                .put("group", known.map(Step::parent))
+                .put("result", result)
+                .put("new_group", group)
+                .put("min_slice", known.map(Step::minSlice))
+                .put("max_slice", known.map(Step::maxSlice))
+                .put("reason", reason));
     }
 }

@@ -1,7 +1,6 @@
 package org.uitto.tools.operations;
 
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
@@ -10,28 +9,15 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code transfer}: transfers the leadership of a group to another node. */
 @Command(
         name = "transfer",
         description =
                 "Transfers the leadership of GROUP to NODE, or to the node that can take over soonest. Commands wait for a few round trips meanwhile; none is lost. Exits with 4 if there is no leader.")
-public final class TransferCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
-
+public final class TransferCommand extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = AllGroupsArgument.LABEL,
@@ -88,12 +74,12 @@ public final class TransferCommand implements Callable<Integer> {
         String leader = outcome.leader().map(NodeId::value).orElse("an unknown node");
         if (target.isPresent() && target.equals(outcome.leader())) {
             printJson(group, StatusTable.kebabCase(TransferOutcome.Result.TRANSFERRED), outcome.leader(), "");
-            format.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
+            printText(leader + " leads " + group + ".");
             return ExitCode.OK; // Also if it was the leader already.
         }
         printJson(group, StatusTable.kebabCase(outcome.result()), outcome.leader(), outcome.reason());
         switch (outcome.result()) {
-            case TRANSFERRED -> format.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
+            case TRANSFERRED -> printText(leader + " leads " + group + ".");
             case ABANDONED ->
                 printError(leader + " still leads " + group + ": the transfer timed out. " + outcome.reason()
                         + " See \"status " + group + "\" and try again.");
@@ -118,16 +104,10 @@ public final class TransferCommand implements Callable<Integer> {
     }
 
     private void printJson(GroupId group, String result, Optional<NodeId> leader, String reason) {
-        format.printJson(
-                spec.commandLine().getOut(),
-                () -> new JsonLine()
-                        .put("group", group)
-                        .put("result", result)
-                        .put("leader", leader)
-                        .put("reason", reason));
-    }
-
-    private void printError(String text) {
-        spec.commandLine().getErr().println(text);
+        printJson(() -> new JsonLine()
+                .put("group", group)
+                .put("result", result)
+                .put("leader", leader)
+                .put("reason", reason));
     }
 }

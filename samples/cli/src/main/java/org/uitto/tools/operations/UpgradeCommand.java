@@ -1,20 +1,14 @@
 package org.uitto.tools.operations;
 
-import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import org.uitto.Raft;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
-import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.terminal.LinePrinter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code upgrade}: finalizes a rolling update, after which no downgrade is possible. */
 @Command(
@@ -22,22 +16,13 @@ import picocli.CommandLine.Spec;
         description = "Finalizes a rolling update: switches all groups to the newest protocol version, once all"
                 + " nodes run the new release. After that, a downgrade is no longer possible. Without --yes"
                 + " it only explains the consequences and checks the preconditions.")
-public final class UpgradeCommand implements Callable<Integer> {
+public final class UpgradeCommand extends ClusterCommand {
     private static final String CONSEQUENCES = """
             The upgrade cannot be undone:
             - A node that is downgraded to an earlier version halts until it is updated again.
             - Messages between your own actors carry the schemas of their classes, unless uitto.kryo.describe-messages is off. Programs of
               version 0.1 can't read them. First update all programs that exchange such messages with these nodes, including clients.
             """;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputFormat format = new OutputFormat();
 
     @Option(names = "--yes", description = "Perform the upgrade.")
     private boolean yes;
@@ -60,7 +45,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                 return ExitCode.FAILED;
             } else if (plan.pending().isEmpty()) {
                 view.groups().forEach(group -> printJson(group, "done", UpgradePlan.agreedVersion(view, group), ""));
-                format.printText(out(), "All groups have agreed on version " + plan.version() + ".");
+                printText("All groups have agreed on version " + plan.version() + ".");
                 return ExitCode.OK;
             } else if (!plan.blockers().isEmpty()) {
                 String reasons = String.join(" ", plan.blockers());
@@ -77,14 +62,13 @@ public final class UpgradeCommand implements Callable<Integer> {
         plan.pending().forEach(group -> {
             int agreed = UpgradePlan.agreedVersion(view, group);
             printJson(group, "preview", agreed, "");
-            format.printText(
-                    out(),
+            printText(
                     group + " uses version " + agreed + ", and all its nodes support version " + plan.version() + ".");
         });
         if (!format.isJson()) {
             LinePrinter.lines(out(), CONSEQUENCES);
         }
-        format.printText(out(), "Nothing was changed. To do this, run it again with --yes.");
+        printText("Nothing was changed. To do this, run it again with --yes.");
         return ExitCode.OK;
     }
 
@@ -105,7 +89,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                     isDone ? plan.version() : UpgradePlan.agreedVersion(view, group),
                     outcome.reason());
             if (isDone) {
-                format.printText(out(), group + " has agreed on version " + plan.version() + ".");
+                printText(group + " has agreed on version " + plan.version() + ".");
             } else {
                 printError(group + " has not agreed on version " + plan.version() + " yet. " + outcome.reason()
                         + " Run the same command again.");
@@ -117,20 +101,10 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
 
     private void printJson(GroupId group, String result, int agreed, String reason) {
-        format.printJson(
-                out(),
-                () -> new JsonLine()
-                        .put("group", group)
-                        .put("result", result)
-                        .put("agreed_version", agreed)
-                        .put("reason", reason));
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
-
-    private void printError(String text) {
-        spec.commandLine().getErr().println(text);
+        printJson(() -> new JsonLine()
+                .put("group", group)
+                .put("result", result)
+                .put("agreed_version", agreed)
+                .put("reason", reason));
     }
 }

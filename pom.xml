@@ -82,6 +82,8 @@
     <argLine/>
     <!-- They wait for each other's nodes half of the time. -->
     <tests.at-once>3</tests.at-once>
+    <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
+    <tests.jit-level>1</tests.jit-level>
     <!-- A JVM option that names the Logback configuration, for modules whose tests have none. -->
     <tests.logging/>
     <!-- After which a test without a @Timeout of its own counts as hanging. -->
@@ -346,8 +348,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
-          <argLine>@{argLine} ${tests.logging} -Duitto.test.fork=${surefire.forkNumber} -Xmx2g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <!-- Level 1 would shrink the code cache to 48 MB, and each growth of the metaspace would cause a full collection. -->
+          <argLine>@{argLine} ${tests.logging} -Duitto.test.fork=${surefire.forkNumber} -Xmx2g -XX:TieredStopAtLevel=${tests.jit-level} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</argLine>
           <!-- Each test class has a process to itself while it runs. -->
           <forkCount>${tests.at-once}</forkCount>
           <trimStackTrace>false</trimStackTrace>

@@ -15,6 +15,15 @@ install_missing() {
 
 command -v javac > /dev/null || missing+=(openjdk-17-jdk-headless)
 command -v mvn > /dev/null || missing+=(maven)
+install_missing
+
+work=$(mktemp -d)
+trap 'kill $(jobs -p) 2> /dev/null || true; rm -rf "$work"' EXIT
+
+# The earlier releases are built while the other programs are installed.
+.ci/releases > "$work/releases" &
+releases=$!
+
 command -v openssl > /dev/null || missing+=(openssl)
 # A test is skipped if one of the following programs is missing.
 # The PostgreSQL tests start their own server.
@@ -35,18 +44,15 @@ command -v redis-server > /dev/null || missing+=(redis-server)
 command -v npm > /dev/null || missing+=(npm)
 install_missing
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-
 npm install --silent --prefix "$work/npm" ioredis@6.2.0 bullmq@6.7.12
 export NODE_PATH=$work/npm/node_modules
 
 status=0
 released_jars=()
 
-# Builds the earlier releases if they are not cached, and sets released_jars to the options that name them.
-find_releases() {
-  .ci/releases > "$work/releases" || status=$?
+# Waits for the earlier releases, and sets released_jars to the options that name them.
+await_releases() {
+  wait "$releases" || status=$?
   mapfile -t released_jars < "$work/releases"
 }
 

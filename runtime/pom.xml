@@ -285,6 +285,13 @@
 
   <profiles>
     <profile>
+      <!-- These seed searches run for many minutes, which is long enough for the optimizing compiler. -->
+      <id>long</id>
+      <properties>
+        <tests.jit-level>4</tests.jit-level>
+      </properties>
+    </profile>
+    <profile>
       <!-- mvn -pl runtime -am -Pjmh verify -DskipTests -Djmh.args="CommandPath -prof gc": benchmarks of single parts. -->
       <id>jmh</id>
       <properties>

@@ -16,6 +16,11 @@
 
   <properties>
     <module.name>org.uitto.samples</module.name>
+    <shade.skip>false</shade.skip>
+    <!-- The profiles thorough and long start hundreds of nodes, and so first create a class data archive for them. -->
+    <nodes.archive-phase>none</nodes.archive-phase>
+    <nodes.archive-options/>
+    <nodes.class-path/>
   </properties>
 
   <dependencies>
@@ -192,13 +197,33 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>node-archive</id>
+            <phase>${nodes.archive-phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <classpathScope>test</classpathScope>
+              <executable>${java.home}/bin/java</executable>
+              <commandlineArgs>-XX:TieredStopAtLevel=1 -cp %classpath org.uitto.samples.docs.NodeArchive</commandlineArgs>
+              <timeout>600000</timeout>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
             <!-- The nodes that tests start live for seconds: the optimizing compiler would only take the processor from them,
                  and to verify the same classes at each start an eighth of it. -->
-            <uitto-nodes.java-options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</uitto-nodes.java-options>
+            <uitto-nodes.java-options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${nodes.archive-options}</uitto-nodes.java-options>
+            <uitto-nodes.class-path>${nodes.class-path}</uitto-nodes.class-path>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -213,6 +238,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${shade.skip}</skip>
               <finalName>uitto-samples</finalName>
               <shadedArtifactAttached>false</shadedArtifactAttached>
               <createDependencyReducedPom>false</createDependencyReducedPom>
@@ -276,6 +302,22 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <nodes.archive-phase>process-test-classes</nodes.archive-phase>
+        <nodes.archive-options>-XX:SharedArchiveFile=target/nodes/node.jsa -Xlog:cds*=off</nodes.archive-options>
+        <nodes.class-path>${project.build.directory}/nodes/samples/target/uitto-samples.jar</nodes.class-path>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <nodes.archive-phase>process-test-classes</nodes.archive-phase>
+        <nodes.archive-options>-XX:SharedArchiveFile=target/nodes/node.jsa -Xlog:cds*=off</nodes.archive-options>
+        <nodes.class-path>${project.build.directory}/nodes/samples/target/uitto-samples.jar</nodes.class-path>
+      </properties>
+    </profile>
     <profile>
       <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/reference/performance.md. -->
       <id>versus</id>

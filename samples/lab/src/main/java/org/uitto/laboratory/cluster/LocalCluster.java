@@ -31,6 +31,11 @@ public final class LocalCluster implements AutoCloseable {
     /** The class path of this process, which is also the default for nodes. */
     public static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
+    /** A class data archive in the options below needs the same classes in jars. */
+    private static final String NODE_CLASS_PATH = Optional.ofNullable(System.getProperty("uitto-nodes.class-path"))
+            .filter(path -> !path.isEmpty())
+            .orElse(OWN_CLASS_PATH);
+
     /** The JVM options that precede every node's own, such as options for faster startup. */
     private static final List<String> COMMON_JAVA_OPTIONS = Stream.of(
                     System.getProperty("uitto-nodes.java-options", "").split(" "))
@@ -248,7 +253,7 @@ public final class LocalCluster implements AutoCloseable {
         if (!closed && !isRunning(node)) {
             List<String> javaOptions = new ArrayList<>(COMMON_JAVA_OPTIONS);
             javaOptions.addAll(options.javaOptions());
-            javaOptions.addAll(List.of("-cp", classPaths.getOrDefault(node, OWN_CLASS_PATH)));
+            javaOptions.addAll(List.of("-cp", classPaths.getOrDefault(node, NODE_CLASS_PATH)));
             ProcessBuilder launcher = new ProcessBuilder(options.placement().launcher(node));
             launcher.environment().putAll(options.placement().environment(node));
             processes.put(node, NodeProcess.start(launcher, javaOptions, configOf(node), actors, outputOf(node)));

@@ -44,19 +44,24 @@ class UndeliveredCommandsTest {
         TestProbe<DeadLetter> letters = TestProbe.create(system);
         Adapter.toClassic(system).eventStream().subscribe(Adapter.toClassic(letters.getRef()), DeadLetter.class);
 
-        LoggingTestKit.warn("is published as a dead letter").withOccurrences(1).expect(system, () -> {
-            purse(system).tell(command);
-            purse(system).tell(command);
-            int count = 0;
-            while (count < 2) {
-                count += letters.receiveMessage(TIMEOUT).message().equals(new ShardingEnvelope<>("ann", command))
-                        ? 1
-                        : 0;
-            }
-            return count;
-        });
+        LoggingTestKit.warn("is published as a dead letter")
+                .withMessageRegex("^Command ")
+                .withOccurrences(3)
+                .expect(system, () -> {
+                    for (int i = 0; i < 5; i++) {
+                        purse(system).tell(command);
+                    }
+                    int count = 0;
+                    while (count < 5) {
+                        count +=
+                                letters.receiveMessage(TIMEOUT).message().equals(new ShardingEnvelope<>("ann", command))
+                                        ? 1
+                                        : 0;
+                    }
+                    return count;
+                });
 
-        assertEquals(2, Raft.get(system).operations().undeliveredCommands());
+        assertEquals(5, Raft.get(system).operations().undeliveredCommands());
     }
 
     @Test

@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.log.NodeId;
+import org.uitto.logging.internal.RateLimitedLogger;
 import org.uitto.role.internal.RoleObserver;
 
 /**

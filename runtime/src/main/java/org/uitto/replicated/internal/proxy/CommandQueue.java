@@ -441,11 +441,7 @@ final class CommandQueue {
             waiting.stream().filter(isTimedOut).forEach(timedOut::add);
             waiting.removeIf(isTimedOut);
         }
-        for (SentBatch batch : sent) {
-            if (nowNanos - batch.oldestAcceptedAtNanos() >= limitNanos) {
-                timedOut.addAll(batch.takeIf(isTimedOut));
-            }
-        }
+        sent.forEach(batch -> timedOut.addAll(batch.takeTimedOut(isTimedOut, limitNanos, nowNanos)));
         removeCompleted();
         return timedOut;
     }

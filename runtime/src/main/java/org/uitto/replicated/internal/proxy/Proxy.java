@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -19,15 +18,10 @@ import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.ValueCodec;
-import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
-import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Flush;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetToken;
 import org.uitto.replicated.internal.protocol.ProxyInput.GracePeriodOver;
@@ -35,16 +29,12 @@ import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RefreshMembers;
-import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.protocol.ProxyInput.Tick;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.text.internal.Durations;
 
 /**
  * The client-side proxy of a replicated actor in one actor system. Every message that is not a {@link ProxyInput} is a
@@ -84,17 +74,16 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final ProxySetup setup;
     private final ProxySettings settings;
     private final TimerScheduler<Object> timers;
-    private final ActorRef<ProxyInput> returnAddress;
-    private final ValueCodec codec;
     private final LeaderFinder leaders;
     private final BatchThrottle throttle;
     private final CommandQueue commands;
     private final MovedCommands moved;
     private final ReadQueue reads;
-    private final RejectedCommandLogger rejections;
+    private final FailureReporter failures;
     private final UndeliveredCommands.Reporter undelivered;
     private final Acknowledger acknowledger;
-    private final BiConsumer<PendingCommand, CommandResult> resultHandler = this::onResult;
+    private final CommandResultHandler resultHandler;
+    private final ReadResultHandler readResults;
 
     /** The shutdown's request for a drain, and when it arrived; null if there is none. */
     private ShutdownDrain.@Nullable Request drain;
@@ -115,9 +104,11 @@ public final class Proxy extends AbstractBehavior<Object> {
         this.setup = setup;
         this.settings = setup.settings();
         this.timers = timers;
-        this.returnAddress = setup.returnAddress().apply(context.getSelf().narrow());
-        this.codec = new ValueCodec(context.getSystem());
-        CommandPacker packer = new CommandPacker(codec, AskHome.of(returnAddress), settings, this::onUnsendable);
+        ActorRef<ProxyInput> returnAddress =
+                setup.returnAddress().apply(context.getSelf().narrow());
+        this.failures = new FailureReporter(context, setup, history);
+        ValueCodec codec = new ValueCodec(context.getSystem());
+        CommandPacker packer = new CommandPacker(codec, AskHome.of(returnAddress), settings, failures::failUnsendable);
         this.leaders = new LeaderFinder(setup.locator(), settings, returnAddress, setup.limits());
         LargeMessages messages = LargeMessages.get(context.getSystem());
         ActorRef<Object> self = context.getSelf();
@@ -132,9 +123,10 @@ public final class Proxy extends AbstractBehavior<Object> {
                 commands.timeouts(),
                 replica -> messages.isComing(returnAddress, replica));
         this.tokens = new ReadTokens(setup.group(), history);
-        this.rejections = new RejectedCommandLogger(context::getLog);
         this.undelivered = UndeliveredCommands.get(context.getSystem()).reporterFor(setup.group(), self);
         this.acknowledger = new Acknowledger(context, commands);
+        this.resultHandler = new CommandResultHandler(codec, commands, moved, leaders, acknowledger, failures);
+        this.readResults = new ReadResultHandler(reads, tokens, leaders, resultHandler);
     }
 
     /** Creates the behavior. */
@@ -289,36 +281,9 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onReadResults(ReadResults results) {
-        Lineage source = results.lineage();
-        if (!tokens.isFollowed(source, results.appliedIndex())) {
-            return this; // The reads become overdue, and go to another replica.
-        }
-        for (CommandResult result : results.results()) {
-            if (reads.peek(result.number())
-                    .filter(read -> tokens.covers(source, read))
-                    .isPresent()) {
-                tokens.seen(results.appliedIndex(), source);
-                reads.takeFor(result).ifPresent(read -> onReadResult(read, result));
-            }
-        }
-        reads.removeCompleted();
+        readResults.onResults(results);
         scheduleFlush();
         return this;
-    }
-
-    private void onReadResult(PendingCommand read, CommandResult result) {
-        if (result instanceof Failed failed && failed.failure() == ProxyInput.Failure.NOT_LEADER) {
-            if (reads.wentToLeader(failed.attempt())) {
-                leaders.forget(); // The replica reports the leader, if it knows one.
-            }
-            reads.retryAtLeader(read);
-        } else if (result instanceof Failed failed && failed.failure() == ProxyInput.Failure.OVERLOADED) {
-            read.replyHandler()
-                    .failed(new ReplicationException.Overloaded(
-                            failed.message())); // Safe even after retries, because a read has no effect.
-        } else {
-            onResult(read, result);
-        }
     }
 
     private Behavior<Object> onReadIndex(ReadIndexReply result) {
@@ -376,31 +341,10 @@ public final class Proxy extends AbstractBehavior<Object> {
         return commands.waitingCount() > 0 || reads.needsLeader();
     }
 
-    private void onUnsendable(PendingCommand command, CodecException reason) {
-        boolean isRead = command.session() == 0;
-        if (command.isInDoubt() && !isRead) { // An earlier leader in this process received it unserialized.
-            command.replyHandler()
-                    .failed(new ReplicationException.UnknownOutcome(
-                            "A previous leader may have handled the command, and it cannot be sent to the new leader: "
-                                    + reason.getMessage()));
-            return;
-        }
-        rejections.logRejection(command.command(), "for " + setup.group() + " cannot be sent", reason);
-        command.replyHandler().failed(new ReplicationException.Rejected(String.valueOf(reason.getMessage())));
-    }
-
     private Behavior<Object> onResults(CommandResults results) {
         long firstBefore = commands.firstUnanswered();
-        boolean isAwaited = false; // Otherwise it may come from a history that the proxy has left.
-        codec.beginBatch();
-        try {
-            for (CommandResult result : results.results()) {
-                isAwaited |= commands.accept(result, resultHandler);
-            }
-        } finally {
-            codec.endBatch();
-        }
-        if (isAwaited) {
+        // Results that nobody awaits may come from a history that the proxy has left.
+        if (resultHandler.onResults(results.results())) {
             tokens.seen(results.appliedIndex(), Lineage.UNKNOWN);
         }
         passOnOutcomes();
@@ -409,80 +353,6 @@ public final class Proxy extends AbstractBehavior<Object> {
         }
         scheduleFlush();
         return this;
-    }
-
-    private void onResult(PendingCommand command, CommandResult result) {
-        if (result instanceof Replied replied) {
-            reply(command, replied);
-        } else if (result instanceof RepliedLocally replied) {
-            deliver(command, replied.reply());
-        } else if (result instanceof Failed failed) {
-            onFailed(command, failed);
-        } else if (result instanceof ReplyLost) {
-            failReplyLost(command);
-        } else {
-            command.replyHandler().done();
-        }
-    }
-
-    private void onFailed(PendingCommand command, Failed failed) {
-        switch (failed.failure()) {
-            case NOT_LEADER -> {
-                command.notHandled();
-                leaders.forgetUpTo(command.term());
-                commands.retry(command);
-            }
-            case LEADERSHIP_LOST -> {
-                leaders.forgetUpTo(command.term());
-                commands.retry(command);
-            }
-            case REJECTED -> {
-                boolean isRead = command.session() == 0;
-                if (isRead || failed.code() != ErrorCode.SLICES_MOVED || !moved.keeps(command)) {
-                    command.replyHandler().failed(rejection(failed));
-                }
-            }
-            case OVERLOADED -> {
-                command.notHandled();
-                if (command.isInDoubt()) { // An earlier leader may have handled it.
-                    commands.retry(command);
-                } else {
-                    command.replyHandler().failed(new ReplicationException.Overloaded(failed.message()));
-                }
-            }
-        }
-    }
-
-    private void deliver(PendingCommand command, Object reply) {
-        command.replyHandler().replied(reply);
-        command.replyHandler().replyTo().ifPresent(acknowledger::onReplied);
-    }
-
-    private static ReplicationException rejection(Failed failed) {
-        return switch (failed.code()) {
-            case SLICES_MOVED -> new ReplicationException.SlicesMoved(failed.message());
-            case MEMORY_LIMIT -> new ReplicationException.MemoryLimitReached(failed.message());
-            case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
-        };
-    }
-
-    private void failReplyLost(PendingCommand command) {
-        command.replyHandler()
-                .failed(new ReplicationException.UnknownOutcome("The reply to the command was lost and is not stored: "
-                        + setup.group()
-                        + " keeps only the most recent large replies, and discards replies when an entity is erased."
-                        + " The reply to a command without events is kept for a minute, and not at all by Uitto 0.3"));
-    }
-
-    private void reply(PendingCommand command, Replied replied) {
-        try {
-            deliver(command, codec.readSingle(replied.value()));
-        } catch (CodecException e) {
-            getContext().getLog().error("Cannot deserialize a reply from {}", setup.group(), e);
-            command.replyHandler()
-                    .failed(new ReplicationException.UnknownOutcome(
-                            "The command was handled, but its reply cannot be deserialized here: " + e.getMessage()));
-        }
     }
 
     private Behavior<Object> onLeaderInfo(LeaderInfo info) {
@@ -555,16 +425,13 @@ public final class Proxy extends AbstractBehavior<Object> {
     private Behavior<Object> onTick() {
         ticking = false;
         long now = now();
-        commands.takeTimedOut(now).forEach(this::failTimedOut);
+        commands.takeTimedOut(now).forEach(failures::failTimedOut);
         throttle.check(commands.waitingCount() > 0);
         if (commands.resendOverdue(now)) {
             scheduleTick();
         }
-        reads.tick(now).forEach(this::failTimedOutRead);
-        reads.takeWaitingIf(read -> tokens.refusalOf(read).isPresent())
-                .forEach(read -> read.replyHandler()
-                        .failed(new ReplicationException.Rejected(
-                                tokens.refusalOf(read).orElseThrow())));
+        reads.tick(now).forEach(failures::failTimedOutRead);
+        readResults.rejectRefusedTokens();
         passOnOutcomes();
         scheduleFlush();
         boolean lacksLeader = needsLeader() && leaders.leader().isEmpty();
@@ -577,31 +444,6 @@ public final class Proxy extends AbstractBehavior<Object> {
         checkDrain();
         scheduleTick();
         return this;
-    }
-
-    private void failTimedOut(PendingCommand command) {
-        command.replyHandler()
-                .failed(
-                        command.isInDoubt()
-                                ? new ReplicationException.UnknownOutcome("Neither the leader of term " + command.term()
-                                        + " nor a later one replied within "
-                                        + Durations.format(settings.giveUpAfter())
-                                        + " (uitto.proxy.give-up-after)")
-                                : new ReplicationException.NotLeader("No leader of " + setup.group()
-                                        + " accepted the command within "
-                                        + Durations.format(settings.giveUpAfter()) + "; asked "
-                                        + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
-    }
-
-    private void failTimedOutRead(PendingCommand read) {
-        read.replyHandler()
-                .failed(new ReplicationException.NotLeader("No replica of " + setup.group() + " served the read within "
-                        + Durations.format(settings.giveUpAfter()) + "; asked "
-                        + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
-    }
-
-    private String diagnosis() {
-        return history.refusal().isEmpty() ? setup.locator().diagnosis() : ". " + history.refusal();
     }
 
     private Behavior<Object> onRefreshMembers() {

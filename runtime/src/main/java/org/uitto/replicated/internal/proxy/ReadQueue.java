@@ -301,9 +301,10 @@ final class ReadQueue {
 
     private List<PendingCommand> takeTimedOut(long nowNanos) {
         long limitNanos = settings.giveUpAfter().toNanos();
-        List<PendingCommand> timedOut =
-                takeWaitingIf(read -> timeouts.isTimedOut(read.acceptedAtNanos(), limitNanos, nowNanos));
-        sent.forEach(reads -> timedOut.addAll(reads.batch().takeTimedOut(timeouts, limitNanos, nowNanos)));
+        Predicate<PendingCommand> isTimedOut =
+                read -> timeouts.isTimedOut(read.acceptedAtNanos(), limitNanos, nowNanos);
+        List<PendingCommand> timedOut = takeWaitingIf(isTimedOut);
+        sent.forEach(reads -> timedOut.addAll(reads.batch().takeTimedOut(isTimedOut, limitNanos, nowNanos)));
         removeCompleted();
         return timedOut;
     }

@@ -79,10 +79,6 @@ final class SentBatch {
         return sendCount;
     }
 
-    long oldestAcceptedAtNanos() {
-        return oldestAcceptedAtNanos;
-    }
-
     boolean isComplete() {
         return pendingCount == 0;
     }
@@ -134,15 +130,13 @@ final class SentBatch {
         return Optional.of(command);
     }
 
-    /** Removes and returns the pending commands whose timeout of {@code limitNanos} has expired. */
-    List<PendingCommand> takeTimedOut(RetryTimeouts timeouts, long limitNanos, long nowNanos) {
-        return timeouts.isTimedOut(oldestAcceptedAtNanos, limitNanos, nowNanos)
-                ? takeIf(command -> timeouts.isTimedOut(command.acceptedAtNanos(), limitNanos, nowNanos))
-                : List.of();
+    /** Removes and returns the pending commands that have timed out, which takes at least {@code limitNanos}. */
+    List<PendingCommand> takeTimedOut(Predicate<PendingCommand> isTimedOut, long limitNanos, long nowNanos) {
+        return nowNanos - oldestAcceptedAtNanos >= limitNanos ? takeIf(isTimedOut) : List.of();
     }
 
     /** Removes and returns the pending commands that are {@code chosen}. */
-    List<PendingCommand> takeIf(Predicate<PendingCommand> chosen) {
+    private List<PendingCommand> takeIf(Predicate<PendingCommand> chosen) {
         List<PendingCommand> taken = new ArrayList<>();
         for (int index = 0; index < commands.length; index++) {
             PendingCommand command = commands[index];

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.logging.internal.RateLimitedLogger;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 
@@ -16,7 +17,6 @@ import org.uitto.replicated.internal.protocol.ReplyTargets;
 public final class UndeliveredCommands implements Extension {
 
     private static final Id ID = new Id();
-    private static final long LOG_INTERVAL_SECONDS = 10;
 
     /** Reports the failed commands of one recipient. */
     public interface Reporter {
@@ -24,13 +24,13 @@ public final class UndeliveredCommands implements Extension {
     }
 
     private final ActorSystem<?> system;
-    private Logger log = LoggerFactory.getLogger(UndeliveredCommands.class);
+    private Logger log;
     private long count;
     private long loggedCount;
-    private long nextLogUptimeSeconds;
 
     private UndeliveredCommands(ActorSystem<?> system) {
         this.system = system;
+        this.log = RateLimitedLogger.of(system).on(LoggerFactory.getLogger(UndeliveredCommands.class));
         var unused = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::logTotal);
     }
 
@@ -54,22 +54,17 @@ public final class UndeliveredCommands implements Extension {
 
     private synchronized void record(String name, Object command, ReplicationException reason) {
         count++;
-        if (system.uptime() >= nextLogUptimeSeconds) {
-            nextLogUptimeSeconds = system.uptime() + LOG_INTERVAL_SECONDS;
-            loggedCount = count;
-            log.warn(
-                    "Command {} for {} {}, and is published as a dead letter: {}. Use ask to handle such failures."
-                            + " Undelivered commands so far: {}; one is logged every {} s at most.",
-                    ReplyTargets.unwrap(command).getClass().getName(),
-                    name,
-                    reason.isWithoutEffect() ? "has not taken effect" : "has an unknown outcome",
-                    reason.getMessage(),
-                    count,
-                    LOG_INTERVAL_SECONDS);
-        }
+        log.warn(
+                "Command {} for {} {}, and is published as a dead letter: {}. Use ask to handle such failures."
+                        + " Undelivered commands so far: {}.",
+                ReplyTargets.unwrap(command).getClass().getName(),
+                name,
+                reason.isWithoutEffect() ? "has not taken effect" : "has an unknown outcome",
+                reason.getMessage(),
+                count);
     }
 
-    /** Logs the count, if commands were reported since the last line. */
+    /** Logs the count, if commands were reported since the last call. */
     synchronized void logTotal() {
         if (count > loggedCount) {
             loggedCount = count;

@@ -73,7 +73,7 @@ public record Command(String name, int arity, Set<Flag> flags, int firstKey, int
         return flags.contains(flag);
     }
 
-    boolean accepts(int arguments) {
+    public boolean accepts(int arguments) {
         return arity >= 0 ? arguments == arity : arguments >= -arity;
     }
 

@@ -113,14 +113,20 @@ public final class CommandTable {
      * @throws RedisError with Redis' error text, for an unknown command or a wrong number of arguments
      */
     public Command of(List<Bytes> arguments) {
+        Command command = named(arguments);
+        if (!command.accepts(arguments.size())) {
+            throw new RedisError("ERR wrong number of arguments for '" + command.name() + "' command");
+        }
+        return command;
+    }
+
+    /** Like {@link #of}, but accepts any number of arguments. */
+    public Command named(List<Bytes> arguments) {
         Command command = find(arguments.get(0));
         if (command == null || command.isSubcommand()) {
             throw unknown(arguments);
         } else if (arguments.size() > 1 && containers.contains(command.name())) {
             command = subcommand(command.name(), arguments.get(1));
-        }
-        if (!command.accepts(arguments.size())) {
-            throw new RedisError("ERR wrong number of arguments for '" + command.name() + "' command");
         }
         return command;
     }

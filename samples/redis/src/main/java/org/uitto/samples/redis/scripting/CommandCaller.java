@@ -65,19 +65,20 @@ final class CommandCaller {
     }
 
     private Command find(List<Bytes> arguments) {
+        Command command = null;
         try {
-            Command command = host.commands().of(arguments);
-            if (!command.name().startsWith(InternalCommands.PREFIX)) {
-                return command;
-            }
-        } catch (RedisError e) {
-            if (String.valueOf(e.getMessage()).startsWith("ERR wrong number")) {
-                throw new RedisError("ERR Wrong number of args calling Redis command from script");
-            } else if (exists(arguments.get(0)) && context.commands().find(arguments.get(0)) == null) {
+            command = host.commands().named(arguments);
+        } catch (RedisError unknown) {
+            if (exists(arguments.get(0)) && context.commands().find(arguments.get(0)) == null) {
                 throw notAllowed(); // An unsupported subcommand about the node.
             }
         }
-        throw new RedisError("ERR Unknown Redis command called from script");
+        if (command != null && !command.accepts(arguments.size())) {
+            throw new RedisError("ERR Wrong number of args calling Redis command from script");
+        } else if (command == null || command.name().startsWith(InternalCommands.PREFIX)) {
+            throw new RedisError("ERR Unknown Redis command called from script");
+        }
+        return command;
     }
 
     private void check(Command command, List<Bytes> arguments) {

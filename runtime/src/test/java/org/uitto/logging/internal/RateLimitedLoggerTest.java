@@ -1,4 +1,4 @@
-package org.uitto.internal.logging;
+package org.uitto.logging.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

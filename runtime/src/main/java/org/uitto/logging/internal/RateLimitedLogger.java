@@ -1,4 +1,4 @@
-package org.uitto.internal.logging;
+package org.uitto.logging.internal;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -24,7 +24,7 @@ import org.uitto.log.GroupId;
  * format string, the first few in each time window are logged, and the rest are counted and summarized in one line. The
  * first line of each of the first few groups is also logged, so that one noisy group cannot hide another. Thread-safe.
  */
-final class RateLimitedLogger {
+public final class RateLimitedLogger {
     /** The number of lines with the same format that are logged per window. */
     static final int LINES_PER_WINDOW = 3;
 
@@ -60,7 +60,7 @@ final class RateLimitedLogger {
     }
 
     /** Creates a rate limiter that uses the scheduler of {@code system}. */
-    static RateLimitedLogger of(ActorSystem<?> system) {
+    public static RateLimitedLogger of(ActorSystem<?> system) {
         return new RateLimitedLogger(
                 System::nanoTime,
                 (delay, task) -> system.scheduler().scheduleOnce(delay, task, system.executionContext()));
@@ -69,7 +69,7 @@ final class RateLimitedLogger {
     /**
      * Returns a logger that rate-limits info and warning lines and writes to {@code target}. Errors are always logged.
      */
-    Logger on(Logger target) {
+    public Logger on(Logger target) {
         return (Logger) Proxy.newProxyInstance(
                 Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (proxy, method, arguments) -> {
                     boolean isLimited = LIMITED_LEVELS.contains(method.getName())
@@ -109,7 +109,11 @@ final class RateLimitedLogger {
                     MessageFormatter.arrayFormat(format, values.toArray()).getMessage();
             counter.suppressed++;
             if (counter.suppressed == 1) {
-                scheduler.accept(counter.window, () -> logSummary(target, level, counter));
+                try {
+                    scheduler.accept(counter.window, () -> logSummary(target, level, counter));
+                } catch (IllegalStateException stopped) {
+                    // The actor system has terminated, so no summary follows.
+                }
             }
             return false;
         }

@@ -1,0 +1,85 @@
+package org.uitto.replicated.internal.proxy;
+
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.codec.RejectedCommandLogger;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
+import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
+import org.uitto.text.internal.Durations;
+
+/** Fails the commands and reads of a proxy, with an exception that explains the cause. Not thread-safe. */
+final class FailureReporter {
+    private final ActorContext<?> context;
+    private final ProxySetup setup;
+    private final ProxyLineageSelector history;
+    private final RejectedCommandLogger rejections;
+
+    FailureReporter(ActorContext<?> context, ProxySetup setup, ProxyLineageSelector history) {
+        this.context = context;
+        this.setup = setup;
+        this.history = history;
+        this.rejections = new RejectedCommandLogger(context::getLog);
+    }
+
+    void failUnreadableReply(PendingCommand command, CodecException reason) {
+        context.getLog().error("Cannot deserialize a reply from {}", setup.group(), reason);
+        command.replyHandler()
+                .failed(new ReplicationException.UnknownOutcome(
+                        "The command was handled, but its reply cannot be deserialized here: " + reason.getMessage()));
+    }
+
+    static ReplicationException rejection(Failed failed) {
+        return switch (failed.code()) {
+            case SLICES_MOVED -> new ReplicationException.SlicesMoved(failed.message());
+            case MEMORY_LIMIT -> new ReplicationException.MemoryLimitReached(failed.message());
+            case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
+        };
+    }
+
+    void failUnsendable(PendingCommand command, CodecException reason) {
+        boolean isRead = command.session() == 0;
+        if (command.isInDoubt() && !isRead) { // An earlier leader in this process received it unserialized.
+            command.replyHandler()
+                    .failed(new ReplicationException.UnknownOutcome(
+                            "A previous leader may have handled the command, and it cannot be sent to the new leader: "
+                                    + reason.getMessage()));
+            return;
+        }
+        rejections.logRejection(command.command(), "for " + setup.group() + " cannot be sent", reason);
+        command.replyHandler().failed(new ReplicationException.Rejected(String.valueOf(reason.getMessage())));
+    }
+
+    void failReplyLost(PendingCommand command) {
+        command.replyHandler()
+                .failed(new ReplicationException.UnknownOutcome("The reply to the command was lost and is not stored: "
+                        + setup.group()
+                        + " keeps only the most recent large replies, and discards replies when an entity is erased."
+                        + " The reply to a command without events is kept for a minute, and not at all by Uitto 0.3"));
+    }
+
+    void failTimedOut(PendingCommand command) {
+        command.replyHandler()
+                .failed(
+                        command.isInDoubt()
+                                ? new ReplicationException.UnknownOutcome("Neither the leader of term " + command.term()
+                                        + " nor a later one replied within "
+                                        + Durations.format(setup.settings().giveUpAfter())
+                                        + " (uitto.proxy.give-up-after)")
+                                : new ReplicationException.NotLeader("No leader of " + setup.group()
+                                        + " accepted the command within "
+                                        + Durations.format(setup.settings().giveUpAfter()) + "; asked "
+                                        + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
+    }
+
+    void failTimedOutRead(PendingCommand read) {
+        read.replyHandler()
+                .failed(new ReplicationException.NotLeader("No replica of " + setup.group() + " served the read within "
+                        + Durations.format(setup.settings().giveUpAfter()) + "; asked "
+                        + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
+    }
+
+    private String diagnosis() {
+        return history.refusal().isEmpty() ? setup.locator().diagnosis() : ". " + history.refusal();
+    }
+}

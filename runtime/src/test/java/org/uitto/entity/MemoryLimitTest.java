@@ -174,7 +174,11 @@ class MemoryLimitTest {
 
         fillHeapUntil(() -> meters.get("uitto.node.memory.full").gauge().value() == 1);
         for (String group : GROUPS) {
-            await().until(() -> status(group).memoryLimit().isPresent());
+            await().until(() -> {
+                // The garbage collections above can cause an election.
+                joined(operations().transferLeadership(group, Optional.of(new NodeId("a")), TIMEOUT));
+                return status(group).memoryLimit().isPresent();
+            });
         }
 
         assertEquals(1, meters.get("uitto.node.memory.full").gauge().value());

@@ -63,6 +63,8 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
         InboundConnections.of(Adapter.toClassic(system));
         this.criticalActors = new CriticalActorWatcher(system, settings.node().isPresent());
         criticalActors.add(LargeMessages.get(system).hub());
+        QuarantineRemover.start((ExtendedActorSystem) Adapter.toClassic(system))
+                .ifPresent(remover -> criticalActors.add(Adapter.toTyped(remover)));
         if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {
             criticalActors.add(system.systemActorOf(
                     OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));

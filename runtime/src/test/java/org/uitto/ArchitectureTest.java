@@ -32,6 +32,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.CommandRouter;
@@ -237,6 +238,7 @@ class ArchitectureTest {
                             EventAndStateRoundTripCheck.class,
                             CommandRouter.class,
                             HeapMonitor.class,
+                            ValueCodec.CodecException.class,
                             SlicesMovedException.class,
                             CommandTracer.class))));
 

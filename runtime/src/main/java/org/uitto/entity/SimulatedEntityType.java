@@ -115,6 +115,11 @@ public final class SimulatedEntityType<Command> {
         return router.token(timeout);
     }
 
+    /** Like {@link EntitySplitting#confirmedLayout}. */
+    public CompletionStage<GroupLayout> layout(Duration timeout) {
+        return router.confirm(timeout);
+    }
+
     /** Like {@link ClusterSharding#count}. */
     public CompletionStage<Integer> count(Duration timeout) {
         return router.count(timeout);

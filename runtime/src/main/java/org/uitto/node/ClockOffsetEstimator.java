@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.NodeHub.ClockMessage;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
@@ -16,7 +15,6 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 final class ClockOffsetEstimator {
     static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClockOffsetEstimator.class);
     private static final long MAX_AGE_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** A measurement is off by up to half of its round trip. */
@@ -30,6 +28,7 @@ final class ClockOffsetEstimator {
     private final Contact own;
     private final ClusterClock clock;
     private final NodeHub.Link link;
+    private final Logger log;
 
     /** The nodes to ask, each with its number of unanswered requests. */
     private final Map<Contact, Integer> peers = new HashMap<>();
@@ -37,7 +36,8 @@ final class ClockOffsetEstimator {
     private final Map<Contact, Reading> readings = new HashMap<>();
     private boolean isSkewed;
 
-    ClockOffsetEstimator(Contact own, ClusterClock clock, NodeHub.Link link) {
+    ClockOffsetEstimator(Contact own, ClusterClock clock, NodeHub.Link link, Logger log) {
+        this.log = log;
         this.own = own;
         this.clock = clock;
         this.link = link;
@@ -117,7 +117,7 @@ final class ClockOffsetEstimator {
         boolean wasSkewed = isSkewed;
         isSkewed = Math.abs(skew) > ClusterClock.MAX_SKEW.toMillis();
         if (isSkewed && !wasSkewed) {
-            LOG.warn(
+            log.warn(
                     "Clock skew: the clock of the node at {} is {} ms {} that of its peers {}. Check the time synchronization (NTP) of these machines.",
                     own,
                     Math.abs(skew),

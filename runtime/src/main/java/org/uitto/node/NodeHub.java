@@ -213,7 +213,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 : Optional.empty();
         this.quiescence =
                 new QuiescenceTracker(setup.silence().toNanos(), setup.random().nextLong());
-        this.clocks = new ClockOffsetEstimator(setup.own(), clock, setup.link());
+        this.clocks = new ClockOffsetEstimator(setup.own(), clock, setup.link(), context.getLog());
         this.absent = new AbsentMembers(setup.silence().toNanos());
         this.splitter = new MessageSplitter(context.getSystem().settings().config());
         this.lastTickNanos = setup.clock().getAsLong();

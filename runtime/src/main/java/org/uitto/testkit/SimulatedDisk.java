@@ -1,5 +1,6 @@
 package org.uitto.testkit;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,8 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.internal.support.DiskRequest;
@@ -207,6 +213,20 @@ public final class SimulatedDisk {
     /** Returns the highest durable sequence number of {@code persistenceId}; 0 if there is none. */
     public long durableSequenceNr(String persistenceId) {
         return events(persistenceId).highestSequenceNr();
+    }
+
+    /** Returns the serialized form of all durable events and snapshots, with one character for each byte. */
+    public String contents(ActorSystem<?> system) {
+        Stream<Object> events = stored.values().stream()
+                .flatMap(each -> each.range(1, Long.MAX_VALUE).stream())
+                .map(PersistentRepr::payload);
+        Stream<Object> parts = snapshots.values().stream()
+                .flatMap(each -> each.values().stream())
+                .map(SelectedSnapshot::snapshot);
+        return Stream.concat(events, parts)
+                .map(value -> new String(
+                        SerializationExtension.get(system).serialize(value).get(), StandardCharsets.ISO_8859_1))
+                .collect(Collectors.joining());
     }
 
     /** Returns the persistence ids that have been read or written. */

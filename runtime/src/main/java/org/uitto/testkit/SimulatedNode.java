@@ -108,6 +108,17 @@ public final class SimulatedNode {
         }
     }
 
+    /** Runs {@code task} as a step of this node, which then owns its timers and callbacks: now, or when a pause ends. Does nothing if the node is down. */
+    public void execute(Runnable task) {
+        current().ifPresent(owner -> {
+            if (paused) {
+                owner.hold(task);
+            } else {
+                world.run(task, owner);
+            }
+        });
+    }
+
     /** Registers a listener that runs at each crash of this node, after its actors have been cut off. */
     public void onDeath(Runnable listener) {
         crashListeners.add(listener);

@@ -311,7 +311,8 @@ public final class World {
         run(due.task(), owner);
     }
 
-    private void run(Runnable task, @Nullable SimulatedNodeIncarnation owner) {
+    /** Runs {@code task} now, as a step of {@code owner}. */
+    void run(Runnable task, @Nullable SimulatedNodeIncarnation owner) {
         SimulatedNodeIncarnation before = running;
         running = owner;
         depth++;

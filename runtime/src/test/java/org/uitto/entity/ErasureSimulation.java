@@ -1,6 +1,5 @@
 package org.uitto.entity;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,38 +14,26 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.persistence.PersistentRepr;
-import org.apache.pekko.persistence.SelectedSnapshot;
-import org.apache.pekko.serialization.SerializationExtension;
-import org.uitto.core.RoleState;
 import org.uitto.history.EventPage;
-import org.uitto.log.Configuration;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
-import org.uitto.replicated.internal.events.EventRetention;
-import org.uitto.replicated.internal.events.LocalFirstEventPages;
-import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.DiskConditions;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedDisk;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
-import org.uitto.testkit.internal.cluster.SimulatedCluster.NodeSettings;
+import org.uitto.testkit.internal.cluster.ObservedReplica;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 
 /**
  * One seeded run in which entities are written and erased while nodes crash before random disk writes, stay down, and lose their
@@ -64,7 +51,7 @@ final class ErasureSimulation {
 
     private final World world;
     private final SeededRandom random;
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final ActorSystem<?> system;
     private final ActorRef<Object> proxy;
 
@@ -87,16 +74,19 @@ final class ErasureSimulation {
         world = World.ofSeed(seed);
         random = world.random("erasures");
         keepsEvents = random.chance(0.7);
-        cluster = new SimulatedCluster(
+        cluster = new SingleGroupCluster(
                 world,
                 world.boot(CONFIG),
                 NODES,
                 settings(),
                 random.chance(0.5) ? random.between(300, 2_000) : Long.MAX_VALUE,
-                node -> new HaltDetector());
+                node -> RoleObserver.NONE);
         system = cluster.system().system();
-        world.detachCallbacks();
-        cluster.compareStates();
+
+        cluster.settings()
+                .comparesStates(true)
+                .keepsEvents(keepsEvents)
+                .initialVersion(random.chance(0.5) ? ProtocolVersion.SECOND : ProtocolVersion.PRESENT);
         NODES.forEach(node -> world.disks().of(node).conditions(DiskConditions.drawn(random)));
         NODES.forEach(this::start);
         CompletableFuture<ActorRef<Object>> client = new CompletableFuture<>();
@@ -117,18 +107,6 @@ final class ErasureSimulation {
                 2_000,
                 500,
                 500);
-    }
-
-    private final class HaltDetector implements RoleObserver {
-        @Override
-        public void onHalted(RoleState state, String reason, Throwable cause) {
-            world.fail(new AssertionError(reason, cause));
-        }
-
-        @Override
-        public void onRefused(String reason, Throwable cause) {
-            world.fail(new AssertionError(reason, cause));
-        }
     }
 
     void run() {
@@ -155,35 +133,8 @@ final class ErasureSimulation {
         }
         cluster.start(
                 node,
-                Entity.of(Notebook.KEY, context -> new Notebook("", Notebook.Fault.NONE, system.ignoreRef()))
-                        .hostBehavior(system),
-                new NodeSettings(
-                        Configuration.of(NODES),
-                        () -> TimeUnit.NANOSECONDS.toMillis(world.nowNanos()),
-                        new EventRetention(
-                                keepsEvents,
-                                Optional.empty(),
-                                EventRetention.persistenceId(SimulatedCluster.GROUP, node),
-                                Optional.of(pagesOfPeers(node))),
-                        Optional.empty()));
-    }
-
-    private EventPageSource pagesOfPeers(NodeId node) {
-        return new LocalFirstEventPages(new PagesSetup(
-                system,
-                SimulatedCluster.GROUP,
-                () -> NODES.stream()
-                        .filter(peer -> !peer.equals(node))
-                        .map(NodeId::value)
-                        .toList(),
-                contact -> Adapter.toClassic(system)
-                        .actorSelection(cluster.replicaOf(new NodeId(contact))
-                                .orElse(system.ignoreRef())
-                                .path()),
-                members -> {},
-                Optional::empty,
-                Optional.empty(),
-                Duration.ofMinutes(1)));
+                () -> Entity.of(Notebook.KEY, context -> new Notebook("", Notebook.Fault.NONE, system.ignoreRef()))
+                        .hostBehavior(system));
     }
 
     private void upgrade() {
@@ -202,6 +153,7 @@ final class ErasureSimulation {
             hasLostDisk = true;
             world.node(node).kill();
             world.disks().of(node).wipe();
+            cluster.invariants().onDataLoss(node);
             start(node);
         } else if (random.chance(0.3)) {
             int[] writesLeft = {random.below(20)};
@@ -264,7 +216,8 @@ final class ErasureSimulation {
 
     private <Reply> Optional<Reply> ask(NodeId node, Function<ActorRef<Reply>, ReplicaInput> request) {
         world.runFor(Duration.ZERO); // A node that has just started spawns its replica.
-        return cluster.replicaOf(node)
+        return cluster.replicaOf(node, SingleGroupCluster.GROUP)
+                .flatMap(ObservedReplica::ref)
                 .flatMap(replica ->
                         await(AskPattern.ask(replica, request::apply, Duration.ofSeconds(5), system.scheduler())));
     }
@@ -277,7 +230,7 @@ final class ErasureSimulation {
 
     private void checkPurgedErasures(NodeId node) {
         long purgedIndex = progress(node, "").map(ErasureProgress::purgedIndex).orElse(0L);
-        String disk = contentsOf(world.disks().of(node));
+        String disk = world.disks().of(node).contents(system);
         erasureIndexes.forEach((id, index) -> {
             if (index <= purgedIndex) {
                 assertErased(node, disk, id);
@@ -296,21 +249,6 @@ final class ErasureSimulation {
         return line.substring(0, line.length() - 1);
     }
 
-    private String contentsOf(SimulatedDisk disk) {
-        Stream<Object> events = disk.persistenceIds().stream()
-                .flatMap(id -> disk.events(id).range(1, Long.MAX_VALUE).stream())
-                .map(PersistentRepr::payload);
-        Stream<Object> snapshots = disk.snapshots().values().stream()
-                .flatMap(parts -> parts.values().stream())
-                .map(SelectedSnapshot::snapshot);
-        StringBuilder all = new StringBuilder();
-        Stream.concat(events, snapshots)
-                .map(value ->
-                        SerializationExtension.get(system).serialize(value).get())
-                .forEach(bytes -> all.append(new String(bytes, ISO_8859_1)));
-        return all.toString();
-    }
-
     private void checkEnd() {
         world.runFor(Duration.ofSeconds(5));
         for (NodeId node : NODES) {
@@ -320,7 +258,7 @@ final class ErasureSimulation {
             }
         }
         for (NodeId node : NODES) {
-            String disk = contentsOf(world.disks().of(node));
+            String disk = world.disks().of(node).contents(system);
             ENTITIES.forEach(id -> assertErased(node, disk, id));
             lines.values().forEach(kept -> kept.forEach(line -> assertTrue(disk.contains(marker(line)), line)));
             assertServesKeptLines(node);

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.helpers.NOPLogger;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -50,7 +51,8 @@ class ClockOffsetEstimatorTest {
                     contact,
                     clock,
                     (to, message) -> inFlight.add(() -> Optional.ofNullable(nodes.get(to))
-                            .ifPresent(node -> node.exchange.onMessage((ClockMessage) message))));
+                            .ifPresent(node -> node.exchange.onMessage((ClockMessage) message))),
+                    NOPLogger.NOP_LOGGER);
             nodes.put(contact, this);
         }
 

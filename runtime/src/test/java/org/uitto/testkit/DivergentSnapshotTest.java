@@ -37,12 +37,12 @@ class DivergentSnapshotTest extends ScriptedGroup {
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
+        cluster.start(node, () -> new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
     }
 
     @BeforeEach
     void storeADivergentSnapshot() {
-        cluster.compareStates();
+        cluster.settings().comparesStates(true);
         startGroup();
         system.spawn("reader", Behaviors.receiveMessage(this::received), reader::set);
         done(new RegisterModel.Put("key", "old"));

@@ -28,12 +28,12 @@ class DivergentStateTest extends ScriptedGroup {
 
     @BeforeEach
     void compareStates() {
-        cluster.compareStates();
+        cluster.settings().comparesStates(true);
     }
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
+        cluster.start(node, () -> new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
     }
 
     private boolean replicasAgree() {

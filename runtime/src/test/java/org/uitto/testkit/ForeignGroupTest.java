@@ -35,7 +35,7 @@ class ForeignGroupTest extends MovingGroup {
     }
 
     private void startLeftover(NodeId node) {
-        cluster.startWithForeignData(node, new ReplicatedRegisters(), halts::add);
+        cluster.startWithForeignData(node, ReplicatedRegisters::new, halts::add);
     }
 
     private boolean reportsConflict(NodeId node) {
@@ -80,10 +80,10 @@ class ForeignGroupTest extends MovingGroup {
     @Test
     void aSmallerGroupWithALeaderReportsAndTheMajoritySurvivesARestart() {
         rebuildAfter(MembershipChange.NONE
-                .replacing(N1, N4, Member.at("n4"))
-                .replacing(N2, N5, Member.at("n5"))
+                .replacing(N1, N4, Member.at("n4:1"))
+                .replacing(N2, N5, Member.at("n5:1"))
                 .removing(N3)
-                .addingLearner(new NodeId("n6"), Member.at("n6")));
+                .addingLearner(new NodeId("n6"), Member.at("n6:1")));
         cluster.misdirect(new NodeId("n6"), N3);
 
         spares().forEach(this::startLeftover);

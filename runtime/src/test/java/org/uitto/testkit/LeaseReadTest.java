@@ -21,7 +21,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.LinearizabilityVerdict.Violation;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.run.SimulatedClient;
 import org.uitto.testkit.internal.run.Workload;
@@ -44,7 +44,7 @@ class LeaseReadTest {
     private static final class Run {
         final World world;
         final SimulatedSystem system;
-        final SimulatedCluster cluster;
+        final SingleGroupCluster cluster;
         final History<RegisterModel.Input, String> history;
         final List<SimulatedClient> clients = new ArrayList<>();
         final Map<NodeId, ReplicaStatus> statuses = new HashMap<>();
@@ -65,7 +65,7 @@ class LeaseReadTest {
                     10_000,
                     100,
                     64);
-            this.cluster = new SimulatedCluster(
+            this.cluster = new SingleGroupCluster(
                     world, system, NODES, settings.withLease(lease), Long.MAX_VALUE, node -> RoleObserver.NONE);
             this.history = new History<>(world::nowNanos);
         }
@@ -80,7 +80,7 @@ class LeaseReadTest {
                     }),
                     (ActorRef<ReplicaStatus> ref) -> inbox.add(ref));
             for (NodeId node : NODES) {
-                cluster.start(node, new ReplicatedRegisters());
+                cluster.start(node, ReplicatedRegisters::new);
                 world.node(node).clock().drift(world.random("drift " + node).between(-20_000, 20_000));
             }
             startClient("writer", new Workload(List.of("k"), List.of(0, 1, 0, 0, 0), 20));
@@ -111,7 +111,7 @@ class LeaseReadTest {
                 world.network().partition(List.of(leader), others.subList(0, 1));
                 world.runFor(ELECTION_MIN.multipliedBy(2));
                 world.node(others.get(1)).kill();
-                cluster.start(others.get(1), new ReplicatedRegisters());
+                cluster.start(others.get(1), ReplicatedRegisters::new);
             }
             world.network().partition(List.of(leader), others);
             if (!writes) {

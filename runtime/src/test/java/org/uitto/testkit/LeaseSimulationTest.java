@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.lease.SimulatedHolder;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 
 /**
  * Three clients compete for one lease in a group of three, under random faults: members crash, hang and are
@@ -78,7 +79,7 @@ class LeaseSimulationTest {
         private final World world;
         private final SeededRandom random;
         private final SimulatedSystem system;
-        private final SimulatedCluster cluster;
+        private final SingleGroupCluster cluster;
         private final List<Holder> holders = new ArrayList<>();
 
         Run(long seed) {
@@ -86,11 +87,11 @@ class LeaseSimulationTest {
             world = World.ofSeed(seed);
             random = world.random("leases");
             system = world.boot(SimulationConfig.defaults());
-            cluster = new SimulatedCluster(
+            cluster = new SingleGroupCluster(
                     world,
                     system,
                     MEMBERS,
-                    SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
+                    ClusterSettings.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
                     2_000,
                     node -> RoleObserver.NONE);
             MEMBERS.forEach(node -> {
@@ -103,7 +104,7 @@ class LeaseSimulationTest {
         }
 
         private void start(NodeId node) {
-            cluster.start(node, SimulatedHolder.registry(world.node(node).clock()));
+            cluster.start(node, () -> SimulatedHolder.registry(world.node(node).clock()));
         }
 
         private void step() {

@@ -26,13 +26,15 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftInput.ChangeReply;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** A group whose members change (paper §6) while nodes die, are cut off, and come back. The invariants are checked at every step. */
 class MemberChangeTest extends ScriptedGroup {
     private static final NodeId N4 = new NodeId("n4");
-    private static final Member AT_N4 = Member.at("n4");
+    private static final Member AT_N4 = Member.at("n4:1");
 
     private final AtomicReference<@Nullable ActorRef<ChangeReply>> asker = new AtomicReference<>();
     private int stepsUntilDeath;
@@ -224,7 +226,7 @@ class MemberChangeTest extends ScriptedGroup {
         put(80);
 
         start(node);
-        change(MembershipChange.NONE.adding(node, Member.at(node.value())));
+        change(MembershipChange.NONE.adding(node, SimulatedCluster.memberAt(node)));
 
         awaitFollower(node);
         assertVoteCounts(node);
@@ -233,9 +235,7 @@ class MemberChangeTest extends ScriptedGroup {
 
     @Test
     void noVoterIsReplacedBeforeTheEventHistoryIsCopiedAlsoUnderTheNextLeader() {
-        startGroup();
-        put(5);
-        cluster.historyCopied(false);
+        startWithHistoryThatCannotBeCopied();
         NodeId first = leader();
         NodeId leaving = follower();
         MembershipChange change = MembershipChange.NONE.replacing(leaving, N4, AT_N4);
@@ -248,15 +248,13 @@ class MemberChangeTest extends ScriptedGroup {
 
         assertTrue(change.isUnderWayIn(committed()) && !committed().isJoint(), committed()::toString);
         put(6);
-        cluster.historyCopied(true);
+        cluster.dropIf((from, message) -> false);
         await("the change", () -> change.isFulfilledBy(committed()));
     }
 
     @Test
     void addingAVoterAndRemovingADeadOneDoNotWaitForTheEventHistory() {
-        startGroup();
-        put(5);
-        cluster.historyCopied(false);
+        startWithHistoryThatCannotBeCopied();
         NodeId dead = follower();
 
         change(MembershipChange.NONE.adding(N4, AT_N4));
@@ -267,5 +265,12 @@ class MemberChangeTest extends ScriptedGroup {
 
         assertTrue(committed().isVoter(N4), "a voter that is up may have the only copy");
         assertEquals(2, committed().target().size());
+    }
+
+    private void startWithHistoryThatCannotBeCopied() {
+        cluster.settings().keepsEvents(true);
+        cluster.dropIf((from, message) -> from.equals(N4) && message instanceof ReplicaInput.GetEvents);
+        startGroup();
+        put(150);
     }
 }

@@ -14,7 +14,7 @@ abstract class MovingGroup extends ScriptedGroup {
     static final NodeId N4 = new NodeId("n4");
     static final NodeId N5 = new NodeId("n5");
     static final MembershipChange TO_N3_N4_N5 =
-            MembershipChange.NONE.replacing(N1, N4, Member.at("n4")).replacing(N2, N5, Member.at("n5"));
+            MembershipChange.NONE.replacing(N1, N4, Member.at("n4:1")).replacing(N2, N5, Member.at("n5:1"));
 
     @Override
     List<NodeId> spares() {

@@ -18,7 +18,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.role.internal.RaftSettings;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** Tests reads from a leader that resumes after a pause, such as a long garbage collection. */
@@ -31,7 +31,7 @@ class PausedLeaderTest extends ScriptedGroup {
     /** A new leader is elected long before check-quorum would make the paused one step down. */
     @Override
     RaftSettings settings() {
-        return SimulatedCluster.withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8))
+        return ClusterSettings.withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8))
                 .withLease(Duration.ofMillis(950));
     }
 

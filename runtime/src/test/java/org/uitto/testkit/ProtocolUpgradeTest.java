@@ -20,13 +20,13 @@ import org.uitto.core.Transition;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
-import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.ChangeReply.Refused;
 import org.uitto.role.internal.RaftSettings;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** Tests a rolling update of a group's nodes, followed by the upgrade of its protocol version. */
@@ -87,7 +87,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
 
     private void restart(NodeId node, int version) {
         world.node(node).kill();
-        cluster.update(node, version);
+        cluster.settings().update(node, version);
         start(node);
         await(node + " to be a voter again", () -> role(node) == Role.FOLLOWER || role(node) == Role.LEADER);
     }
@@ -180,10 +180,10 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         updateAll();
         agree();
         put(80);
-        cluster.update(N4, LATER);
+        cluster.settings().update(N4, LATER);
         start(N4);
 
-        MembershipChange coming = MembershipChange.NONE.adding(N4, Member.at(N4.value()));
+        MembershipChange coming = MembershipChange.NONE.adding(N4, SimulatedCluster.memberAt(N4));
         await("another member", () -> {
             boolean isDone = coming.isFulfilledBy(cluster.invariants().committedConfiguration());
             if (!isDone && hasLeader()) {
@@ -205,17 +205,17 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         agree();
         NodeId back = follower();
         world.node(back).kill();
-        cluster.update(back, EARLIER);
+        cluster.settings().update(back, EARLIER);
         List<String> haltReasons = new ArrayList<>();
 
-        cluster.startWithForeignData(back, new ReplicatedRegisters(), haltReasons::add);
+        cluster.startWithForeignData(back, ReplicatedRegisters::new, haltReasons::add);
         await("it to halt", () -> !haltReasons.isEmpty());
         assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));
         assertTrue(haltReasons.get(0).contains("this node supports only version 2"), haltReasons.get(0));
         put(7);
 
         world.node(back).kill();
-        cluster.update(back, LATER);
+        cluster.settings().update(back, LATER);
         start(back);
         awaitFollower(back);
         assertVoteCounts(back);
@@ -233,10 +233,10 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         world.node(away).kill();
         world.disks().of(away).wipe();
         cluster.invariants().onDataLoss(away);
-        cluster.update(away, EARLIER);
+        cluster.settings().update(away, EARLIER);
         List<String> haltReasons = new ArrayList<>();
 
-        cluster.startWithForeignData(away, new ReplicatedRegisters(), haltReasons::add);
+        cluster.startWithForeignData(away, ReplicatedRegisters::new, haltReasons::add);
 
         await("it to halt", () -> !haltReasons.isEmpty());
         assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));

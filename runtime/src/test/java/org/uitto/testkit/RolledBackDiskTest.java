@@ -74,7 +74,7 @@ class RolledBackDiskTest extends ScriptedGroup {
         world.node(victim).kill();
         world.disks().of(victim).putBack(Objects.requireNonNull(former.get(victim)));
         List<String> halts = new ArrayList<>();
-        cluster.startWithForeignData(victim, new ReplicatedRegisters(), halts::add);
+        cluster.startWithForeignData(victim, ReplicatedRegisters::new, halts::add);
         await("a report of " + victim, () -> status(victim).group().trouble().isPresent());
 
         String trouble = status(victim).group().trouble().orElseThrow();

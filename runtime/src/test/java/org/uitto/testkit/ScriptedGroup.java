@@ -24,12 +24,14 @@ import org.uitto.core.Transition;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LogView;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /**
@@ -49,14 +51,12 @@ abstract class ScriptedGroup {
     final Map<NodeId, ReplicaStatus> statuses = new HashMap<>();
     final AtomicReference<@Nullable ActorRef<ReplicaStatus>> inbox = new AtomicReference<>();
     final AtomicReference<@Nullable ActorRef<Object>> proxy = new AtomicReference<>();
-    final SimulatedCluster cluster = new SimulatedCluster(
+    final SingleGroupCluster cluster = new SingleGroupCluster(
             world,
             system,
             members(),
             spares(),
-            settings(),
-            2_000,
-            SimulatedCluster.SessionBounds.GENEROUS,
+            new ClusterSettings(settings(), 2_000).initialVersion(ProtocolVersion.FIRST),
             this::watching);
     final Set<NodeId> everRejoined = new TreeSet<>();
     /** The snapshot indexes at which each node has compacted its log. */
@@ -74,7 +74,7 @@ abstract class ScriptedGroup {
 
     /** The Raft settings of all nodes. */
     RaftSettings settings() {
-        return SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500));
+        return ClusterSettings.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500));
     }
 
     /** Called with each transition of {@code node} before it is carried out. */
@@ -113,7 +113,7 @@ abstract class ScriptedGroup {
     }
 
     void start(NodeId node) {
-        cluster.start(node, new ReplicatedRegisters());
+        cluster.start(node, ReplicatedRegisters::new);
     }
 
     void await(String what, java.util.function.BooleanSupplier condition) {

@@ -29,7 +29,7 @@ class SecondBootstrapTest extends MovingGroup {
     @ParameterizedTest
     @ValueSource(ints = {0, 4, 9})
     void aMemberThatLostItsDiskRejoinsAndDoesNotBootstrapWithFormerMembers(int downSeconds) {
-        cluster.discoverBeforeBootstrap(List.of());
+        discoverBeforeBootstrap(List.of());
         startAndChange(TO_N3_N4_N5);
         wipe(ALL);
         put(6);
@@ -46,7 +46,7 @@ class SecondBootstrapTest extends MovingGroup {
 
     @Test
     void formerFirstMembersFindTheGroupOnTheOtherConfiguredNodes() {
-        cluster.discoverBeforeBootstrap(spares());
+        discoverBeforeBootstrap(spares());
         startAndChange(TO_N3_N4_N5.removing(N3));
         wipe(ALL);
         put(6);
@@ -59,12 +59,12 @@ class SecondBootstrapTest extends MovingGroup {
 
     @Test
     void anOutageOfTheExistingGroupPermitsNoBootstrapWithoutARestart() {
-        cluster.discoverBeforeBootstrap(spares());
+        discoverBeforeBootstrap(spares());
         startAndChange(TO_N3_N4_N5.removing(N3));
         wipe(ALL);
         kill(spares());
         cluster.abandonGroup();
-        cluster.startWithForeignData(N4, new ReplicatedRegisters(), halt -> fail(halt));
+        cluster.startWithForeignData(N4, ReplicatedRegisters::new, halt -> fail(halt));
         world.runFor(Duration.ofSeconds(1));
         ALL.forEach(this::start);
         assertNoLogOn(ALL);
@@ -75,5 +75,9 @@ class SecondBootstrapTest extends MovingGroup {
         kill(ALL);
         ALL.forEach(this::start);
         await("a leader of the new group", this::hasLeader);
+    }
+
+    private void discoverBeforeBootstrap(List<NodeId> contactPoints) {
+        ALL.forEach(node -> cluster.settings().configure(node, ALL, contactPoints));
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
 
 /** Session expiry after a leader whose clock was a year ahead. */
 class SessionsAfterWrongClockTest extends ScriptedGroup {
@@ -20,7 +20,7 @@ class SessionsAfterWrongClockTest extends ScriptedGroup {
     @ParameterizedTest(name = "protocol version {0}: {1} sessions remain")
     @CsvSource({"3, 1", "2, 3"})
     void sessionsExpireAgainOnceAllNodesUnderstandTheCorrection(int version, int remaining) {
-        ALL.forEach(node -> cluster.update(node, version));
+        ALL.forEach(node -> cluster.settings().update(node, version));
         startGroup();
         await("the agreement", () -> {
             cluster.changeMembers(
@@ -40,7 +40,7 @@ class SessionsAfterWrongClockTest extends ScriptedGroup {
 
         ALL.forEach(node -> world.node(node)
                 .clock()
-                .jump(SimulatedCluster.SessionBounds.GENEROUS.expiry().toNanos()));
+                .jump(ClusterSettings.SessionBounds.GENEROUS.expiry().toNanos()));
         world.runFor(LONG);
         openSession(leader());
 

@@ -39,7 +39,7 @@ class WrongAddressTest extends ScriptedGroup {
         cluster.misdirect(N4, byTheLeader ? first : follower());
 
         cluster.changeMembers(
-                first, MembershipChange.NONE.adding(N4, Member.at("n4")), Objects.requireNonNull(asker.get()));
+                first, MembershipChange.NONE.adding(N4, Member.at("n4:1")), Objects.requireNonNull(asker.get()));
         await("n4", () -> cluster.invariants().committedConfiguration().isMember(N4));
         put(60);
         world.runFor(LONG);

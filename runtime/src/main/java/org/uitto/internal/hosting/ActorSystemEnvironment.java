@@ -110,6 +110,11 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
     }
 
     @Override
+    public int processorCount() {
+        return Runtime.getRuntime().availableProcessors();
+    }
+
+    @Override
     public <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
         return system.systemActorOf(behavior, name, props);
     }

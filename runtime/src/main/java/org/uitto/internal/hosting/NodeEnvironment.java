@@ -39,6 +39,8 @@ public interface NodeEnvironment {
     /** Returns a number for the name of a replica or proxy that no other process at this address has used. */
     int nextIncarnation();
 
+    int processorCount();
+
     Remoting remoting();
 
     /** Returns the diagnosis of addresses that do not reply; empty if they cannot be probed. Called once. */

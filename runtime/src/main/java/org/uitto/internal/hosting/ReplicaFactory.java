@@ -91,7 +91,10 @@ final class ReplicaFactory {
         this.hub =
                 environment.watcher().add(environment.spawn(newHub(environment), Members.HUB, remotingProps(system)));
         this.startPermitter = environment.spawnService(
-                StartPermitter.create(settings.raft().electionTimeoutMax().multipliedBy(4), environment::nanoTime),
+                StartPermitter.create(
+                        environment.processorCount(),
+                        settings.raft().electionTimeoutMax().multipliedBy(4),
+                        environment::nanoTime),
                 "uitto-turns");
         this.comparisons = new ComparisonBudget(
                 settings.comparisonInterval(), settings.raft().quiesceAfter(), environment::nanoTime);

@@ -59,9 +59,13 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     private boolean isTicking;
 
     private StartPermitter(
-            ActorContext<Message> context, TimerScheduler<Message> timers, Duration permitTimeout, LongSupplier clock) {
+            ActorContext<Message> context,
+            TimerScheduler<Message> timers,
+            int processors,
+            Duration permitTimeout,
+            LongSupplier clock) {
         super(context);
-        int processors = Runtime.getRuntime().availableProcessors();
+
         this.timers = timers;
         this.clock = clock;
         this.queue = new StartQueue<>(
@@ -74,9 +78,9 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
      * @param permitTimeout the time after which a group without a leader gives up its permit
      * @param clock monotonic nanoseconds
      */
-    public static Behavior<Message> create(Duration permitTimeout, LongSupplier clock) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new StartPermitter(context, timers, permitTimeout, clock)));
+    public static Behavior<Message> create(int processors, Duration permitTimeout, LongSupplier clock) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new StartPermitter(context, timers, processors, permitTimeout, clock)));
     }
 
     @Override

@@ -11,12 +11,11 @@ import org.uitto.testkit.SequentialSemantics;
 import org.uitto.testkit.Simulations;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitReport;
-import org.uitto.testkit.internal.operator.OperatorSimulation;
 import org.uitto.testkit.internal.run.ClientHistoryRecorder;
 import org.uitto.testkit.internal.run.RaftRun;
 import org.uitto.testkit.internal.run.TestKitRunner;
 import org.uitto.testkit.internal.scale.ScaleRun;
-import org.uitto.testkit.internal.split.SplitSimulation;
+import org.uitto.testkit.internal.split.ClusterSimulation;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.trace.ProtocolTraceRecorder;
 
@@ -39,12 +38,12 @@ public final class DefaultSimulations extends Simulations {
 
     @Override
     protected RaftSimulation.Report runOperators(long seed) {
-        return OperatorSimulation.run(seed);
+        return ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR);
     }
 
     @Override
     protected RaftSimulation.Report runSplits(long seed) {
-        return SplitSimulation.run(seed);
+        return ClusterSimulation.run(seed, ClusterSimulation.Focus.SPLITS);
     }
 
     @Override

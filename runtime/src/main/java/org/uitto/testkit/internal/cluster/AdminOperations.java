@@ -18,13 +18,13 @@ import org.uitto.testkit.internal.support.Fault;
 
 /** Issues random leadership transfers and membership changes during a Raft simulation. */
 public final class AdminOperations {
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final List<NodeId> nodes;
     private final RandomPlan plan;
     private final Story story;
     private final BooleanSupplier isRunning;
 
-    public AdminOperations(SimulatedCluster cluster, RandomPlan plan, Story story, BooleanSupplier isRunning) {
+    public AdminOperations(SingleGroupCluster cluster, RandomPlan plan, Story story, BooleanSupplier isRunning) {
         this.cluster = cluster;
         this.nodes = cluster.nodes();
         this.plan = plan;
@@ -83,7 +83,7 @@ public final class AdminOperations {
     private MembershipChange randomChange(SeededRandom random) {
         MembershipChange change = MembershipChange.NONE;
         for (NodeId node : nodes) {
-            Member member = Member.at(node.value());
+            Member member = SimulatedCluster.memberAt(node);
             change = switch (random.below(7)) {
                 case 0 -> change.removing(node);
                 case 1, 2 -> change.adding(node, member);

@@ -20,7 +20,7 @@ import org.uitto.testkit.internal.support.InjectedBug;
  * Observes one incarnation of a node: records its decisions for the coverage and the sequence diagram, and may crash it
  * at any step.
  */
-final class CrashableNode implements NodeObserver {
+public final class CrashableNode implements NodeObserver {
     private final NodeId node;
     private final InjectedBug bug;
     private final CoverageObserver coverage;

@@ -10,14 +10,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulatedDisk.DiskCopy;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.invariants.RaftInvariants;
 
 /**
- * Limits data loss in a run to what the group can tolerate: a majority must keep everything that it ever stored.
+ * Limits data loss in a run to what every group can tolerate: a majority must keep everything that it ever stored.
  *
  * <p>It also takes copies of disks at random times, to simulate an operator who later restores a stale one. Raft cannot
  * tolerate that in general (docs/internals/mechanisms/disk-loss.md): a copy from an earlier incarnation is detected
@@ -61,18 +63,18 @@ final class DataLossLimiter {
     private boolean isTolerableWithout(NodeId node) {
         Set<NodeId> lost = new HashSet<>(misdirected);
         lost.add(node);
-        return cluster.invariants().toleratesLossOf(lost);
+        return groups().allMatch(group -> group.toleratesLossOf(lost));
     }
 
     /** Returns whether a node has lost data that it may have acknowledged, or will have after its next restart. */
     boolean hasUnrepairedLoss() {
-        return !misdirected.isEmpty() || cluster.invariants().hasLosses();
+        return !misdirected.isEmpty() || groups().anyMatch(RaftInvariants::hasLosses);
     }
 
     /** Records a crash of {@code node}, after which a misdirected write shows as lost data. */
     void onCrash(NodeId node) {
         if (misdirected.remove(node) && world.disks().of(node).endMisdirection()) {
-            cluster.invariants().onDataLoss(node);
+            onDataLoss(node);
         }
     }
 
@@ -83,7 +85,7 @@ final class DataLossLimiter {
      * @return whether the group tolerates it; if not, nothing happens
      */
     boolean misdirect(NodeId node) {
-        boolean isTolerable = cluster.invariants().isAnyAdmitted()
+        boolean isTolerable = groups().allMatch(group -> group.isAnyAdmitted())
                 && isTolerableWithout(node)
                 && world.node(node).isUp();
         if (isTolerable) {
@@ -133,7 +135,7 @@ final class DataLossLimiter {
             return Optional.empty();
         }
         List<DiskCopy> copies = savedCopies.getOrDefault(node, List.of()).stream()
-                .filter(copy -> cluster.invariants().allRememberLaterThan(node, copy.start()))
+                .filter(copy -> groups().allMatch(group -> group.allRememberLaterThan(node, copy.start())))
                 .map(SavedCopy::copy)
                 .toList();
         return copies.isEmpty() ? Optional.empty() : Optional.of(copies.get(random.below(copies.size())));
@@ -143,12 +145,20 @@ final class DataLossLimiter {
     void rollBack(NodeId node, DiskCopy copy) {
         world.disks().of(node).putBack(copy);
         undetectedRollbacks.add(node);
-        cluster.invariants().onRollback(node);
+        groups().forEach(group -> group.onRollback(node));
     }
 
     /** Returns whether nodes may be restarted, which is not the case while a rollback is undetected. */
     boolean mayRestart() {
-        undetectedRollbacks.removeIf(node -> cluster.invariants().hasDetectedRollback(node));
+        undetectedRollbacks.removeIf(node -> groups().allMatch(group -> group.hasDetectedRollback(node)));
         return undetectedRollbacks.isEmpty();
+    }
+
+    void onDataLoss(NodeId node) {
+        groups().forEach(group -> group.onDataLoss(node));
+    }
+
+    private Stream<RaftInvariants> groups() {
+        return cluster.checkedGroups().values().stream();
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.uitto.log.NodeId;
+import org.uitto.role.internal.RaftInput;
 import org.uitto.testkit.NetworkConditions;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
@@ -17,7 +18,7 @@ import org.uitto.testkit.internal.support.Fault;
  */
 public final class FaultGenerator {
     private final World world;
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final List<NodeId> nodes;
     private final FaultInjector faults;
     private final RandomPlan plan;
@@ -45,7 +46,7 @@ public final class FaultGenerator {
      *
      * @param plan records each generated fault, and may veto it
      */
-    public FaultGenerator(SimulatedCluster cluster, FaultInjector faults, RandomPlan plan, Intensity intensity) {
+    public FaultGenerator(SingleGroupCluster cluster, FaultInjector faults, RandomPlan plan, Intensity intensity) {
         this.world = cluster.world();
         this.cluster = cluster;
         this.nodes = cluster.nodes();
@@ -101,7 +102,9 @@ public final class FaultGenerator {
     private void sendCrashNotices(double probability, NodeId crashed) {
         for (NodeId node : nodes) {
             if (plan.isRough() && !node.equals(crashed) && noticeRandom.chance(probability)) {
-                world.after(Duration.ofMillis(noticeRandom.between(0, 30)), () -> cluster.notifyOfCrash(node, crashed));
+                world.after(
+                        Duration.ofMillis(noticeRandom.between(0, 30)),
+                        () -> cluster.tellRaft(node, new RaftInput.PeerCrashed(crashed)));
             }
         }
     }

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.uitto.log.NodeId;
+import org.uitto.node.NodeHub;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.testkit.Coverage;
 import org.uitto.testkit.DiskConditions;
@@ -69,7 +71,7 @@ public final class FaultInjector {
         this.story = story;
         this.recordsRaftSteps = recordsRaftSteps;
         this.coverage = coverage;
-        this.clocksAreTrusted = cluster.usesLeases();
+        this.clocksAreTrusted = !cluster.settings().raft().lease().isZero();
         this.losses = new DataLossLimiter(cluster);
         this.pendingCrashes = new PendingCrashes(world);
         this.crashPolicies =
@@ -122,10 +124,8 @@ public final class FaultInjector {
     }
 
     private void maybeCrashBeforeSend(NodeId from, Object message) {
-        if (message instanceof BatchingNetwork.Batch batch) {
-            batch.items().stream()
-                    .filter(item -> world.node(from).isUp())
-                    .forEach(item -> maybeCrashBeforeSend(from, item.message()));
+        if (message instanceof NodeHub.Merged merged) {
+            merged.envelopes().forEach(envelope -> maybeCrashBeforeSend(from, envelope));
         }
         CrashableNode sender = observers.get(from);
         if (sender != null && message instanceof PeerEnvelope envelope) {
@@ -273,7 +273,7 @@ public final class FaultInjector {
     private void lose(NodeId node, String what, Runnable loss) {
         note(node, what);
         loss.run();
-        cluster.invariants().onDataLoss(node);
+        losses.onDataLoss(node);
     }
 
     private void misdirect(NodeId node) {
@@ -377,8 +377,9 @@ public final class FaultInjector {
     }
 
     public void handOver() {
-        nodes.forEach(node -> cluster.transferLeadership(
-                node, Optional.empty(), cluster.system().system().ignoreRef()));
+        RequestTransfer request =
+                new RequestTransfer(Optional.empty(), cluster.system().system().ignoreRef());
+        cluster.checkedGroups().keySet().forEach(group -> nodes.forEach(node -> cluster.tell(node, group, request)));
     }
 
     /** Heals all faults, and restarts all nodes that are down. */

@@ -1,5 +1,6 @@
 package org.uitto.testkit.internal.cluster;
 
+import java.util.List;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
 import org.apache.pekko.actor.typed.TypedActorContext;
@@ -8,31 +9,27 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.testkit.internal.invariants.NodeObserver;
 import org.uitto.testkit.internal.support.LogSilencer;
 
-/** Passes each input of a node to its observer, just before the node handles it. */
+/** Passes each input of a node to its observers, just before the node handles it. */
 public final class NodeInputInterceptor extends BehaviorInterceptor<RaftInput, RaftInput> {
-    private final NodeObserver observer;
+    private final List<NodeObserver> observers;
 
-    private NodeInputInterceptor(NodeObserver observer) {
+    private NodeInputInterceptor(List<NodeObserver> observers) {
         super(RaftInput.class);
-        this.observer = observer;
+        this.observers = observers;
     }
 
     /** Returns {@code node} with this interceptor. */
-    public static Behavior<RaftInput> watched(Behavior<RaftInput> node, NodeObserver observer) {
-        return Behaviors.intercept(() -> new NodeInputInterceptor(observer), node);
-    }
-
-    @Override
-    public Behavior<RaftInput> aroundStart(TypedActorContext<RaftInput> context, PreStartTarget<RaftInput> target) {
-        Behavior<RaftInput> started = target.start(context);
-        LogSilencer.mute(context.asJava()); // A node sets its logger name at startup, which recreates the logger.
-        return started;
+    public static Behavior<RaftInput> watched(Behavior<RaftInput> node, List<NodeObserver> observers) {
+        return Behaviors.intercept(() -> new NodeInputInterceptor(observers), node);
     }
 
     @Override
     public Behavior<RaftInput> aroundReceive(
             TypedActorContext<RaftInput> context, RaftInput input, ReceiveTarget<RaftInput> target) {
-        observer.onInput(input);
+        observers.forEach(observer -> observer.onInput(input));
+        LogSilencer.mute(
+                context.asJava()); // A node sets its logger name when it gets its start permit, which recreates the
+        // logger.
         return target.apply(context, input);
     }
 }

@@ -24,7 +24,7 @@ public final class ReplicaMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final World world;
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final String name;
     private final StateCorruptor corruptor;
     private final Map<NodeId, ReplicaStatus> latest = new TreeMap<>();
@@ -37,7 +37,7 @@ public final class ReplicaMonitor {
      *
      * @param corruptor knows the replicas whose state may diverge temporarily
      */
-    public ReplicaMonitor(SimulatedCluster cluster, String name, StateCorruptor corruptor) {
+    public ReplicaMonitor(SingleGroupCluster cluster, String name, StateCorruptor corruptor) {
         this.world = cluster.world();
         this.cluster = cluster;
         this.name = name;
@@ -167,6 +167,7 @@ public final class ReplicaMonitor {
                 && latest.values().stream()
                         .allMatch(status -> status.appliedIndex()
                                         == status.group().lastLog().index()
-                                && (!cluster.mayQuiesce() || status.group().quiescent()));
+                                && (cluster.settings().raft().quiesceAfter().isZero()
+                                        || status.group().quiescent()));
     }
 }

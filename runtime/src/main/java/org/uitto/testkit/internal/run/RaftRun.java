@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Coverage;
 import org.uitto.testkit.History;
@@ -20,6 +20,7 @@ import org.uitto.testkit.Operation;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.RaftSimulation.Report;
 import org.uitto.testkit.RegisterModel;
+import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.SimulationFailure;
@@ -27,15 +28,14 @@ import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.AdminOperations;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.FaultGenerator;
 import org.uitto.testkit.internal.cluster.FaultInjector;
 import org.uitto.testkit.internal.cluster.RandomPlan;
 import org.uitto.testkit.internal.cluster.ReplicaMonitor;
 import org.uitto.testkit.internal.cluster.RunPlan;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
-import org.uitto.testkit.internal.invariants.RaftInvariants;
-import org.uitto.testkit.internal.support.Fault;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.support.StateCorruptor;
 import org.uitto.testkit.internal.support.ValueFormatter;
@@ -55,9 +55,10 @@ public final class RaftRun {
     private final World world;
     private final RunSetup swarm;
     private final InjectedBug bug;
+    private final SeededRandom versions;
     private final Coverage coverage = new Coverage();
     private final SimulatedSystem system;
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final FaultInjector faults;
     private final FaultGenerator nemesis;
     private final ReplicaMonitor replicas;
@@ -79,15 +80,14 @@ public final class RaftRun {
         this.world = plan.world();
         this.swarm = setup.apply(world);
         this.bug = bug;
+        this.versions = world.random("initial versions");
         this.system = world.boot(swarm.serializing() ? SERIALIZING : PLAIN);
-        this.cluster = new SimulatedCluster(
+        this.cluster = new SingleGroupCluster(
                 world,
                 system,
                 swarm.nodes(),
                 swarm.others(),
-                swarm.settings(),
-                swarm.snapshotAfterBytes(),
-                swarm.sessions(),
+                new ClusterSettings(swarm.settings(), swarm.snapshotAfterBytes()).sessions(swarm.sessions()),
                 this::observerOf);
         this.story = new Story(cluster.nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(cluster, this::start, story, true, coverage);
@@ -98,14 +98,6 @@ public final class RaftRun {
 
     public static Report run(long seed, InjectedBug bug) {
         return generated(seed, bug).run(0);
-    }
-
-    /** Runs a seed at the latest protocol version. Returns the number of batches that had more than one message. */
-    static int runUpgraded(long seed) {
-        RaftRun run = generated(seed, InjectedBug.NONE);
-        run.cluster.startUpgraded();
-        run.run(0);
-        return run.cluster.sharedBatchCount();
     }
 
     private static RaftRun generated(long seed, InjectedBug bug) {
@@ -175,7 +167,11 @@ public final class RaftRun {
     }
 
     private void start(NodeId node) {
-        cluster.start(node, new ReplicatedRegisters());
+        // The nodes may differ in this setting, and change it when they restart.
+        cluster.settings()
+                .initialVersion(
+                        versions.chance(0.7) ? ProtocolVersion.PRESENT : 1 + versions.below(ProtocolVersion.PRESENT));
+        cluster.start(node, ReplicatedRegisters::new);
     }
 
     private RunPlan generatedPlan() {
@@ -279,35 +275,6 @@ public final class RaftRun {
     }
 
     private Report report(boolean undecided) {
-        return report(cluster, faults.counts(), history.operations().size(), undecided, coverage);
-    }
-
-    /** Collects the statistics of the run of {@code cluster}. */
-    static Report report(
-            SimulatedCluster cluster,
-            Map<Fault, Integer> faults,
-            int operationCount,
-            boolean undecided,
-            Coverage coverage) {
-        World world = cluster.world();
-        RaftInvariants invariants = cluster.invariants();
-        Map<String, Integer> injected = new TreeMap<>();
-        faults.forEach((fault, count) -> injected.put(fault.name(), count));
-        return new Report(
-                world.seed(),
-                world.trace().hash(),
-                world.steps(),
-                world.nowNanos(),
-                cluster.nodes().size(),
-                invariants.leaderCount(),
-                invariants.committedCount(),
-                invariants.compactionCount(),
-                invariants.installationCount(),
-                invariants.reconfigurationCount(),
-                operationCount,
-                undecided,
-                injected,
-                world.network().countsByName(),
-                coverage);
+        return cluster.report(faults.counts(), history.operations().size(), undecided, coverage);
     }
 }

@@ -22,8 +22,9 @@ import org.uitto.testkit.Operation;
 import org.uitto.testkit.SequentialSemantics.Reply;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.DetectedBug;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
 import org.uitto.testkit.internal.invariants.CommandInvariants.Result;
 import org.uitto.testkit.internal.support.SentCommand;
@@ -44,7 +45,7 @@ final class SimulatedClients<Command> {
 
     private final World world;
     private final ActorSystem<?> system;
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final ValueComparator values;
     private final Story story;
     private final CommandInvariants invariants;
@@ -55,14 +56,13 @@ final class SimulatedClients<Command> {
     private int repliedCount;
     private int unknownCount;
 
-    SimulatedClients(SimulatedCluster cluster, ValueComparator values, Story story) {
+    SimulatedClients(SingleGroupCluster cluster, ValueComparator values, Story story) {
         this.world = cluster.world();
         this.system = values.system();
         this.cluster = cluster;
         this.values = values;
         this.story = story;
-        this.invariants =
-                new CommandInvariants(world, system, cluster.nodes(), SimulatedCluster.GIVE_UP_AFTER, TIMEOUT);
+        this.invariants = new CommandInvariants(world, system, cluster.nodes(), ClusterSettings.GIVE_UP_AFTER, TIMEOUT);
     }
 
     /** Starts the client's machine. */

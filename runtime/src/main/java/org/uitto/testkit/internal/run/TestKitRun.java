@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
@@ -37,6 +36,7 @@ import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
 import org.uitto.testkit.internal.cluster.FaultInjector;
@@ -46,6 +46,7 @@ import org.uitto.testkit.internal.cluster.RebalanceDriver;
 import org.uitto.testkit.internal.cluster.ReplicaMonitor;
 import org.uitto.testkit.internal.cluster.RunPlan;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.support.Fault;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.support.StateCorruptor;
@@ -69,7 +70,7 @@ final class TestKitRun<Command, Event, State> {
     private final List<NodeId> nodes;
     private final Story story;
     private final Coverage coverage = new Coverage();
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final ValueComparator values;
     private final SimulatedClients<Command> clients;
     private final FaultInjector faults;
@@ -108,29 +109,27 @@ final class TestKitRun<Command, Event, State> {
         this.plan = plan;
         this.semantics = semantics;
         this.world = World.ofSeed(plan.seed(), plan.interleaving());
-        this.nodes = IntStream.rangeClosed(
-                        1, plan.nodeCount() + settings.faults().spareNodes())
-                .mapToObj(number -> new NodeId("n" + number))
-                .toList();
+        this.nodes =
+                SimulatedCluster.nodes("n", plan.nodeCount() + settings.faults().spareNodes());
         this.story = new Story(nodes.stream().map(NodeId::value).toList());
         this.system = world.boot(settings.config());
         this.values = new ValueComparator(system.system());
         SeededRandom setupRandom = world.random("shape");
-        this.cluster = new SimulatedCluster(
+        this.cluster = new SingleGroupCluster(
                 world,
                 system,
                 nodes.subList(0, plan.nodeCount()),
                 nodes.subList(plan.nodeCount(), nodes.size()),
-                SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
-                setupRandom.chance(0.5) ? setupRandom.between(200, 5_000) : Long.MAX_VALUE,
-                SimulatedCluster.SessionBounds.GENEROUS,
+                new ClusterSettings(
+                        ClusterSettings.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
+                        setupRandom.chance(0.5) ? setupRandom.between(200, 5_000) : Long.MAX_VALUE),
                 this::observerOf);
-        cluster.startUpgraded();
+
         this.clients = new SimulatedClients<>(cluster, values, story);
         this.faults = new FaultInjector(cluster, this::start, story, false, coverage);
         this.replicas = new ReplicaMonitor(cluster, settings.name(), corruptor);
         this.moves = new RebalanceDriver(cluster, faults, replicas, story);
-        settings.script().ifPresent(script -> cluster.compareStates());
+        settings.script().ifPresent(script -> cluster.settings().comparesStates(true));
         this.checker = new HandlerChecker<>(
                 nameOf(newBehavior()), values, world::fail, clients::replied, world::runnableCount);
     }
@@ -180,7 +179,7 @@ final class TestKitRun<Command, Event, State> {
             throw new SimulationFailure(world, finding);
         });
         int operationCount = clients.sentCount();
-        return RaftRun.report(cluster, counts(), operationCount, outcome.isUndecided(), coverage);
+        return cluster.report(counts(), operationCount, outcome.isUndecided(), coverage);
     }
 
     private Map<Fault, Integer> counts() {
@@ -246,7 +245,7 @@ final class TestKitRun<Command, Event, State> {
     }
 
     private void start(NodeId node) {
-        cluster.start(node, new InterceptedBehavior<>(newBehavior(), new NodeHandlerHook(node)));
+        cluster.start(node, () -> new InterceptedBehavior<>(newBehavior(), new NodeHandlerHook(node)));
     }
 
     private void startClient(int number) {

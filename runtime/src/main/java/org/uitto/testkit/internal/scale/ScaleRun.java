@@ -3,19 +3,26 @@ package org.uitto.testkit.internal.scale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.uitto.Raft;
+import org.uitto.ReplicatedActor;
 import org.uitto.balance.BalanceGoal;
-import org.uitto.log.Configuration;
+import org.uitto.core.PeerMessage;
+import org.uitto.core.RoleState;
+import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
-import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.node.NodeHub;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.testkit.ScaleSimulation;
 import org.uitto.testkit.ScaleSimulation.Failover;
 import org.uitto.testkit.ScaleSimulation.ListedNonMember;
@@ -23,14 +30,21 @@ import org.uitto.testkit.ScaleSimulation.NonMember;
 import org.uitto.testkit.ScaleSimulation.Rebalancing;
 import org.uitto.testkit.ScaleSimulation.Report;
 import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.SimulatedSystem;
+import org.uitto.testkit.SimulationConfig;
+import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
+import org.uitto.testkit.internal.cluster.ObservedReplica;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /**
  * One run of {@link ScaleSimulation}. A real node runs a replica of every group. Here only the nodes that are added during the
  * run do, and their cost stands for that of the others, which omit a replica until it becomes a member. Single use.
  */
 public final class ScaleRun {
-    static final String GROUP_PREFIX = "part-";
 
     /** One period of the clock measurements between nodes, so that they are counted exactly once. */
     private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
@@ -40,49 +54,104 @@ public final class ScaleRun {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final World world;
-    private final ScaleCluster cluster;
+    private final SimulatedCluster cluster;
     private final List<GroupId> groups;
-    private final ScaleOperator operator;
+    /** The nodes that have been started, including a lost one. */
+    private final List<NodeId> nodes = new ArrayList<>();
+    /** The number of messages that each node has sent. A batch counts as one. */
+    private final Map<NodeId, Long> sentCounts = new HashMap<>();
 
-    /** Starts the nodes, without groups. */
+    private long helloCount;
+    private long queryCount;
+
+    /** Starts the nodes, without groups. They know no others, so that they do not search all nodes for each new group. */
     public ScaleRun(long seed, int nodeCount, int groupCount) {
         this.world = World.ofSeed(seed);
-        this.cluster = new ScaleCluster(world);
+        SimulatedSystem system = world.boot(SimulationConfig.defaults());
+        UittoSettings defaults = UittoSettings.of(system.system());
+        this.cluster = new SimulatedCluster(
+                world,
+                system,
+                SimulatedCluster.nodes("n", nodeCount + 2),
+                new ClusterSettings(defaults.raft(), Long.MAX_VALUE).proxy(defaults.proxy()));
         this.groups = IntStream.range(0, groupCount)
-                .mapToObj(number -> new GroupId(GROUP_PREFIX + number))
+                .mapToObj(number -> new GroupId("part-" + number))
                 .toList();
-        this.operator = new ScaleOperator(cluster, groups);
+        world.network().beforeEach(this::count);
         for (int i = 0; i < nodeCount; i++) {
-            cluster.addNode();
+            addNode(List.of());
         }
+    }
+
+    private void count(NodeId from, Object message) {
+        sentCounts.merge(from, 1L, Long::sum);
+        if (message instanceof ReplicaInput.GetLeader) {
+            queryCount++;
+        } else if (message instanceof NodeHub.Merged batch) {
+            helloCount += batch.envelopes().stream()
+                    .filter(envelope -> envelope.message() instanceof PeerMessage.Hello)
+                    .count();
+        }
+    }
+
+    List<GroupId> groups() {
+        return groups;
+    }
+
+    private NodeId addNode(List<NodeId> contactPoints) {
+        NodeId node = cluster.nodes().get(nodes.size());
+        cluster.settings().configure(node, contactPoints);
+        cluster.startProcess(node, SimulatedProcess::raft);
+        nodes.add(node);
+        return node;
+    }
+
+    /** Starts the replica of {@code group} on {@code node}, unless it runs. {@code members} is empty on a node that joins. */
+    void start(NodeId node, GroupId group, List<NodeId> members) {
+        Map<String, String> addresses =
+                members.stream().collect(Collectors.toMap(NodeId::value, SimulatedCluster::addressOf));
+        world.node(node)
+                .execute(() -> cluster.processOf(node)
+                        .orElseThrow()
+                        .raft()
+                        .start(ReplicatedActor.of(group.value(), ReplicatedRegisters::new)
+                                .withInitialAddresses(addresses)));
+    }
+
+    private Rebalancing balance(BalanceGoal goal) {
+        return new ScaleOperator(this, cluster.startOperator(nodes)).balance(goal);
+    }
+
+    /** Makes {@code node} refresh all member lists, as it does periodically, and returns the number of queries to other nodes. */
+    private long refresh(NodeId node) {
+        long before = queryCount;
+        Raft raft = cluster.processOf(node).orElseThrow().raft();
+        groups.forEach(group -> raft.ref(Object.class, group.value()).tell(ProxyInput.RefreshMembers.INSTANCE));
+        world.runFor(Duration.ofMillis(100));
+        return queryCount - before;
     }
 
     /** Starts and balances the groups, adds a node, loses a node, and adds a node that lists all nodes as members. */
     public Report run() {
         startGroups();
         awaitLeaders();
-        operator.balance(BalanceGoal.ALL_GROUPS);
-        ScaleNode added = cluster.addNode();
-        groups.forEach(group -> added.start(group, Configuration.UNKNOWN));
+        balance(BalanceGoal.ALL_GROUPS);
+        NodeId added = addNode(nodes);
+        groups.forEach(group -> start(added, group, List.of()));
         awaitQuiescence();
-
-        List<ScaleNode> nodes = cluster.nodes();
-        long[] before = nodes.stream().mapToLong(ScaleNode::sentCount).toArray();
+        sentCounts.clear();
         world.runFor(IDLE_WINDOW);
-        long[] rates = IntStream.range(0, nodes.size())
-                .mapToLong(i -> (nodes.get(i).sentCount() - before[i]) / IDLE_WINDOW.toSeconds())
+        long[] rates = nodes.stream()
+                .mapToLong(node -> sentCounts.getOrDefault(node, 0L) / IDLE_WINDOW.toSeconds())
                 .toArray();
         LongSummaryStatistics idle = Arrays.stream(rates, 0, nodes.size() - 1).summaryStatistics();
-        IdleProxies proxies = new IdleProxies(cluster, added, groups);
-        NonMember nonMember = new NonMember(rates[nodes.size() - 1], proxies.refresh(), proxies.refresh());
-        cluster.require(activeGroupCount() == 0, "A refresh of the member lists woke groups");
+        NonMember nonMember = new NonMember(rates[nodes.size() - 1], refresh(added), refresh(added));
+        require(activeGroupCount() == 0, "A refresh of the member lists woke groups");
 
-        Rebalancing afterAdding = operator.balance(
-                BalanceGoal.ALL_GROUPS.with(added.id(), added.contact().toString()));
+        Rebalancing afterAdding = balance(BalanceGoal.ALL_GROUPS.with(added, SimulatedCluster.addressOf(added)));
         awaitQuiescence();
         Failover failover = lose(nodes.get(0));
-        Rebalancing afterLoss =
-                operator.balance(BalanceGoal.ALL_GROUPS.without(nodes.get(0).id()));
+        Rebalancing afterLoss = balance(BalanceGoal.ALL_GROUPS.without(nodes.get(0)));
         awaitQuiescence();
         return new Report(
                 Math.round(idle.getAverage()),
@@ -97,54 +166,45 @@ public final class ScaleRun {
     /** Places each group on the nodes with the fewest replicas, chosen at random. */
     private void startGroups() {
         SeededRandom random = world.random("placement");
-        List<ScaleNode> unused = new ArrayList<>();
+        List<NodeId> unused = new ArrayList<>();
         for (GroupId group : groups) {
-            List<ScaleNode> members = new ArrayList<>();
+            List<NodeId> members = new ArrayList<>();
             while (members.size() < ScaleSimulation.REPLICAS) {
                 if (unused.isEmpty()) {
-                    unused.addAll(cluster.nodes());
+                    unused.addAll(nodes);
                 }
                 int index = random.below(unused.size());
                 if (!members.contains(unused.get(index))) {
                     members.add(unused.remove(index));
                 }
             }
-            Configuration configuration = configurationOf(members);
-            members.forEach(node -> node.start(group, configuration));
+            members.forEach(node -> start(node, group, members));
         }
     }
 
-    private static Configuration configurationOf(List<ScaleNode> nodes) {
-        Map<NodeId, Member> members = new TreeMap<>();
-        nodes.forEach(node -> members.put(node.id(), Member.at(node.contact().toString())));
-        return Configuration.of(members);
-    }
-
     /** Stops {@code node} without closing its connections, as when its machine fails. */
-    private Failover lose(ScaleNode node) {
-        int ledCount = node.led().size();
+    private Failover lose(NodeId node) {
+        int ledCount = (int) groups.stream()
+                .flatMap(group -> cluster.leaderOf(group).stream())
+                .filter(node::equals)
+                .count();
         long startNanos = world.nowNanos();
-        world.node(node.id()).kill();
+        world.node(node).kill();
         awaitLeaders();
         return new Failover(ledCount, TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - startNanos));
     }
 
     private ListedNonMember addListedNode() {
-        ScaleNode listed = cluster.addNode();
-        Configuration all = configurationOf(cluster.nodes().stream()
-                .filter(node -> node.process().isAlive())
-                .toList());
-        groups.forEach(group -> listed.start(group, all));
+        NodeId listed = addNode(List.of());
+        groups.forEach(group -> start(listed, group, nodes.subList(1, nodes.size())));
         world.runFor(cluster.settings().raft().electionTimeoutMax()); // Every replica sends hellos when it starts.
-        long before = listed.helloCount();
+        long before = helloCount;
         world.runFor(HELLO_WINDOW);
-        return new ListedNonMember((listed.helloCount() - before) / HELLO_WINDOW.toSeconds(), activeGroupCount());
+        return new ListedNonMember((helloCount - before) / HELLO_WINDOW.toSeconds(), activeGroupCount());
     }
 
     private void awaitLeaders() {
-        await(
-                "Some groups have no leader",
-                () -> ledGroups().map(Map.Entry::getKey).distinct().count() == groups.size());
+        await("Some groups have no leader", () -> leaders().count() == groups.size());
     }
 
     /** Waits until the followers' nodes have acknowledged the quiescent groups too. */
@@ -154,18 +214,31 @@ public final class ScaleRun {
     }
 
     private int activeGroupCount() {
-        return groups.size() - (int) ledGroups().filter(Map.Entry::getValue).count();
+        return groups.size()
+                - (int) leaders().filter(RoleState.Leader::quiescent).count();
     }
 
-    private Stream<Map.Entry<GroupId, Boolean>> ledGroups() {
-        return cluster.nodes().stream().flatMap(node -> node.led().entrySet().stream());
+    private Stream<RoleState.Leader> leaders() {
+        return groups.stream()
+                .flatMap(group -> cluster
+                        .leaderOf(group)
+                        .flatMap(node -> cluster.replicaOf(node, group))
+                        .flatMap(ObservedReplica::asLeader)
+                        .stream());
     }
 
     private void await(String problem, BooleanSupplier condition) {
         long endNanos = world.nowNanos() + MAX_WAIT.toNanos();
         while (!condition.getAsBoolean()) {
-            cluster.require(world.nowNanos() < endNanos, problem);
+            require(world.nowNanos() < endNanos, problem);
             world.runFor(CHECK_INTERVAL);
+        }
+    }
+
+    /** Fails the run with {@code problem} unless {@code condition} holds. */
+    void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new SimulationFailure(world, new AssertionError(problem));
         }
     }
 }

@@ -1,6 +1,8 @@
 package org.uitto.testkit.internal.split;
 
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -9,6 +11,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.BehaviorInterceptor;
+import org.apache.pekko.actor.typed.TypedActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
@@ -20,7 +26,6 @@ import org.uitto.entity.GroupLayout;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
@@ -32,8 +37,11 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.replica.Replica;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
 import org.uitto.testkit.internal.split.HashChain.State;
 
@@ -68,22 +76,24 @@ final class CommittedGroup {
     /** By log index. Empty until the group has an initial state. */
     private final NavigableMap<Long, Expected> expected = new TreeMap<>();
 
+    private final Map<NodeId, Long> appliedIndexes = new HashMap<>();
+
     /** The nodes that have had a snapshot on disk. */
     private final Set<NodeId> snapshotted = new TreeSet<>();
 
     /** @param listener receives each event when it is committed */
     CommittedGroup(
             int number,
-            Configuration initial,
-            ActorSystem<?> system,
+            List<NodeId> members,
+            SimulatedCluster cluster,
             Violations violations,
             BiConsumer<CommittedGroup, EntityEvent> listener) {
+        ActorSystem<?> system = cluster.system().system();
         this.number = number;
         this.id = new GroupId(GroupLayout.nameOf(HashChain.KEY, number));
         this.violations = violations;
         this.codec = KryoCodec.get(system);
-        this.raft = new RaftInvariants(
-                initial, violation -> violations.world().fail(new AssertionError(id + ": " + violation, violation)));
+        this.raft = cluster.check(id, members);
         var reader = new ReplicatedBehavior<Object, EntityEvent, Integer>() {
             @Override
             protected Integer emptyState() {
@@ -171,8 +181,47 @@ final class CommittedGroup {
         }
     }
 
+    /** Returns whether the replica on {@code node} has applied the whole committed log. */
+    boolean isAppliedOn(NodeId node) {
+        return appliedIndexes.getOrDefault(node, 0L) == index();
+    }
+
+    /** Returns {@code replica}, with a check of each new state. */
+    Behavior<ReplicaInput> checking(NodeId node, Behavior<ReplicaInput> replica) {
+        appliedIndexes.remove(node);
+        return Behaviors.intercept(() -> new StateChecker(node), replica);
+    }
+
+    private final class StateChecker extends BehaviorInterceptor<ReplicaInput, ReplicaInput> {
+        private final NodeId node;
+        private @Nullable Object checkedState;
+
+        StateChecker(NodeId node) {
+            super(ReplicaInput.class);
+            this.node = node;
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality") // Any new state is checked.
+        public Behavior<ReplicaInput> aroundReceive(
+                TypedActorContext<ReplicaInput> context, ReplicaInput message, ReceiveTarget<ReplicaInput> target) {
+            Behavior<ReplicaInput> next = target.apply(context, message);
+            if (next instanceof Replica<?, ?, ?> replica) {
+                CommittedState<?, ?> applied = replica.committedState();
+                if (applied.index() > 0
+                        && (applied.index() != appliedIndexes.getOrDefault(node, 0L)
+                                || applied.state() != checkedState)) {
+                    appliedIndexes.put(node, applied.index());
+                    checkedState = applied.state();
+                    checkReplica(node, applied.index(), (Entities) applied.state());
+                }
+            }
+            return next;
+        }
+    }
+
     /** Checks the state that the replica on {@code node} has after the entry at {@code index}, which is at least 1. */
-    void checkReplica(NodeId node, long index, Entities state) {
+    private void checkReplica(NodeId node, long index, Entities state) {
         Map.Entry<Long, Expected> entry = expected.floorEntry(index);
         violations.require(entry != null, "A replica applied entries before its parent's cut", id, node, index);
         if (entry == null) {

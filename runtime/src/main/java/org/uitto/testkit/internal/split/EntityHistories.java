@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Consistency;
@@ -50,13 +49,12 @@ final class EntityHistories {
     private final Map<String, History> histories = new TreeMap<>();
     private final List<SentCommand> commands = new ArrayList<>();
 
-    EntityHistories(Violations violations, SplitSetup setup) {
+    EntityHistories(Violations violations) {
         this.violations = violations;
-        setup.entityIds().forEach(id -> histories.put(id, new History()));
     }
 
     private History of(String entityId) {
-        return Objects.requireNonNull(histories.get(entityId));
+        return histories.computeIfAbsent(entityId, first -> new History());
     }
 
     /** Records a command that is about to be sent, and returns its id. */
@@ -80,6 +78,8 @@ final class EntityHistories {
         if (event instanceof Event.Expired) {
             violations.require(isPending, "A timer fired that was not pending", entityId, event);
             return history.state;
+        } else if (event instanceof Event.Noted) {
+            return history.state; // OperatorInvariants checks these commands.
         }
         SentCommand command = commands.get(event.id());
         violations.require(command.result == null, "A command took effect twice", entityId, event);
@@ -159,18 +159,19 @@ final class EntityHistories {
         return of(entityId).acknowledgedCount;
     }
 
-    /** Returns the number of entities that a linearizable count which starts now must see. */
-    int acknowledgedEntityCount() {
-        return (int) histories.values().stream()
-                .filter(history -> history.acknowledgedCount > 0)
-                .count();
-    }
-
     /** Returns the number of entities that have a committed event. */
     int entityCount() {
         return (int) histories.values().stream()
                 .filter(history -> history.versions.size() > 1)
                 .count();
+    }
+
+    /** Returns the latest acknowledged version of each entity that has one. */
+    Map<String, Version> acknowledged() {
+        Map<String, Version> versions = new TreeMap<>();
+        histories.forEach((id, history) -> versions.put(id, history.versions.get(history.acknowledgedCount)));
+        versions.values().removeIf(version -> version.count() == 0);
+        return versions;
     }
 
     boolean hasPendingTimers() {

@@ -1,5 +1,6 @@
 package org.uitto.testkit.internal.split;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,20 +16,30 @@ import org.uitto.replicated.Timers;
 import org.uitto.testkit.SeededRandom;
 
 /**
- * The entity of the {@link SplitSimulation}. Each event names the version of the entity that it follows, so an event or a reply
+ * The entity of the {@link ClusterSimulation}. Each event names the version of the entity that it follows, so an event or a reply
  * identifies the whole history that led to it.
  */
 final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Event, HashChain.State> {
 
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Chain");
 
+    /** The entity with a periodic timer. It gets no commands after its first, because each one would reschedule the timer. */
+    static final String TIMER_ID = "timer";
+
+    /** The id in the events of that timer. */
+    static final int TICK = -1;
+
+    /** A note that stands for damage in the memory of one node. */
+    static final String CORRUPT = "corrupt";
+
     /** The message of the exception of {@link Response#THROW}. */
     static final String REFUSAL = "refused by its rule";
 
     static final String REGISTRATIONS = """
             uitto.kryo.registrations {
-              "org.uitto.testkit.internal.split.HashChain$Command" { Append = 1300, Read = 1301, Expire = 1302 }
-              "org.uitto.testkit.internal.split.HashChain$Event" { Appended = 1303, Expired = 1304 }
+              "org.uitto.testkit.internal.split.HashChain$Command" { Append = 1300, Read = 1301, Expire = 1302, Note = 1310, Tick = 1311, Inspect = 1312 }
+              "org.uitto.testkit.internal.split.HashChain$Event" { Appended = 1303, Expired = 1304, Noted = 1313 }
+              "org.uitto.testkit.internal.split.HashChain$Receipt" = 1314
               "org.uitto.testkit.internal.split.HashChain$State" = 1305
               "org.uitto.testkit.internal.split.HashChain$Version" = 1306
               "org.uitto.testkit.internal.split.HashChain$Deadline" = 1307
@@ -89,6 +100,15 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
 
         /** Sent by the timer of command {@code id}. */
         record Expire(int id) implements Command {}
+
+        /** Appends an event that adds {@code note} to the state; {@code id} is unique in the run. */
+        record Note(int id, String note, ActorRef<Receipt> replyTo) implements Command {}
+
+        /** Sent by the periodic timer. */
+        record Tick() implements Command {}
+
+        /** Reads the state. */
+        record Inspect(ActorRef<State> replyTo) implements Command {}
     }
 
     /** An event of the entity. */
@@ -100,6 +120,14 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
         /** Returns the version that the command handler saw. */
         Version previous();
 
+        /** Returns the hash of the entity after this event. */
+        default long hash() {
+            return SeededRandom.mix(SeededRandom.mix(previous().hash() + 1) + id());
+        }
+
+        /** The event of {@link Command.Note} and {@link Command.Tick}. */
+        record Noted(int id, Version previous, String note) implements Event {}
+
         /** The event of {@link Command.Append}. */
         record Appended(int id, Version previous, long deadlineMillis) implements Event {}
 
@@ -110,14 +138,30 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
     /** The number and the hash of the events so far. */
     record Version(int count, long hash) implements KryoSerializable {}
 
+    /** A reply: the command's event, and the number that {@link OperatorInvariants} has for the history that handled it. */
+    record Receipt(Event event, int history) implements KryoSerializable {}
+
+    /** Observes the handlers on one node. */
+    interface Observer {
+        /** Returns the history in which {@code command} is being handled. */
+        default int onCommand(Command command) {
+            return 0;
+        }
+
+        /** Returns the state after {@code event}. */
+        default State apply(State state, Event event) {
+            return state.after(event);
+        }
+    }
+
     /** The pending timer of command {@code id}. */
     record Deadline(int id, long atMillis) implements KryoSerializable {}
 
     /** The state of the entity. */
     @Immutable
-    record State(Version version, List<Deadline> deadlines) implements KryoSerializable {
+    record State(Version version, List<Deadline> deadlines, String notes) implements KryoSerializable {
 
-        static final State EMPTY = new State(new Version(0, 0), List.of());
+        static final State EMPTY = new State(new Version(0, 0), List.of(), "");
 
         State after(Event event) {
             List<Deadline> next = new ArrayList<>(deadlines);
@@ -127,8 +171,22 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
                 next.add(new Deadline(event.id(), appended.deadlineMillis()));
             }
             return new State(
-                    new Version(version.count() + 1, SeededRandom.mix(version.hash() + event.id())), List.copyOf(next));
+                    new Version(version.count() + 1, event.hash()),
+                    List.copyOf(next),
+                    event instanceof Event.Noted noted ? notes + noted.note() : notes);
         }
+    }
+
+    private final Observer observer;
+    private final boolean ticks;
+
+    HashChain() {
+        this("", new Observer() {});
+    }
+
+    HashChain(String entityId, Observer observer) {
+        this.observer = observer;
+        this.ticks = entityId.equals(TIMER_ID);
     }
 
     @Override
@@ -143,16 +201,24 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
             timers = timers.at(
                     deadline.id(), Instant.ofEpochMilli(deadline.atMillis()), new Command.Expire(deadline.id()));
         }
-        return timers;
+        return ticks ? timers.every("tick", Duration.ofSeconds(1), new Command.Tick()) : timers;
     }
 
     @Override
     protected CommandHandler<Command, Event, State> commandHandler() {
         return (state, command) -> {
+            int history = observer.onCommand(command);
             if (command instanceof Command.Append append) {
                 return onAppend(state.version(), append);
             } else if (command instanceof Command.Read read) {
                 return Effect().reply(read.replyTo(), state.version());
+            } else if (command instanceof Command.Inspect inspect) {
+                return Effect().reply(inspect.replyTo(), state);
+            } else if (command instanceof Command.Note note) {
+                Event event = new Event.Noted(note.id(), state.version(), note.note());
+                return Effect().persist(event).thenReply(note.replyTo(), after -> new Receipt(event, history));
+            } else if (command instanceof Command.Tick) {
+                return Effect().persist(new Event.Noted(TICK, state.version(), ""));
             }
             return Effect().persist(new Event.Expired(((Command.Expire) command).id(), state.version()));
         };
@@ -177,6 +243,6 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
 
     @Override
     protected EventHandler<State, Event> eventHandler() {
-        return State::after;
+        return observer::apply;
     }
 }

@@ -37,7 +37,7 @@ final class SplitClients {
     /** Bounds the cost of a run in which a fault lasts long. */
     private static final int MAX_BACKGROUND_BURSTS = 12;
 
-    private final SplitCluster cluster;
+    private final EntityCluster cluster;
     private final World world;
     private final EntityHistories histories;
     private final Violations violations;
@@ -61,7 +61,7 @@ final class SplitClients {
     private boolean mustSucceed;
     private int requestCount;
 
-    SplitClients(SplitCluster cluster) {
+    SplitClients(EntityCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.histories = cluster.invariants().histories();
@@ -158,7 +158,7 @@ final class SplitClients {
     }
 
     private void on(NodeId node, Consumer<EntityProcess> action) {
-        cluster.processOf(node).ifPresent(sender -> sender.process().execute(() -> action.accept(sender)));
+        cluster.entitiesOn(node).ifPresent(sender -> sender.process().execute(() -> action.accept(sender)));
     }
 
     private void request(EntityProcess sender, String id) {
@@ -181,7 +181,7 @@ final class SplitClients {
 
     private void append(EntityProcess sender, String entityId, Rule rule, boolean isTell) {
         int id = histories.onSend(sender.process().toString(), entityId, rule);
-        long deadline = random.chance(0.2) ? sender.process().millis() + random.between(1, 2_000) : 0;
+        long deadline = random.chance(0.2) ? sender.process().clock().millis() + random.between(1, 2_000) : 0;
         long sentNanos = world.nowNanos();
         boolean isTimed = isRunning && mustSucceed;
         CompletionStage<Result> outcome = cluster.invariants()
@@ -211,7 +211,11 @@ final class SplitClients {
             acknowledgedTo(sender).merge(entityId, version.count(), Math::max);
             Duration pause = Duration.ofNanos(world.nowNanos() - sentNanos);
             violations.require(
-                    !isTimed || pause.compareTo(MAX_PAUSE) <= 0, "A split delayed a command", id, sender.name(), pause);
+                    !isTimed || pause.compareTo(MAX_PAUSE) <= 0,
+                    "A split delayed a command",
+                    id,
+                    sender.process(),
+                    pause);
             if (isRunning && random.chance(0.15)) { // Right after a reply, the other replicas are most likely to lag.
                 readWithToken(sender, entityId);
             }
@@ -241,7 +245,7 @@ final class SplitClients {
     }
 
     private void count(EntityProcess sender) {
-        int minCount = histories.acknowledgedEntityCount();
+        int minCount = histories.acknowledged().size();
         await(
                 sender,
                 sender.entities().count(TIMEOUT),
@@ -279,7 +283,7 @@ final class SplitClients {
                         violations.require(
                                 (isUnavailable && mayFail) || hasSessionExpired,
                                 "A request failed",
-                                sender.name(),
+                                sender.process(),
                                 failure);
                     }
                     return true;

@@ -7,16 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
-import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
 import org.uitto.testkit.internal.split.HashChain.State;
 
@@ -27,7 +26,7 @@ import org.uitto.testkit.internal.split.HashChain.State;
 final class SplitInvariants {
 
     private final World world;
-    private final ActorSystem<?> system;
+    private final SimulatedCluster cluster;
     private final Violations violations;
     private final EntityHistories histories;
     private final CommandInvariants commands;
@@ -40,13 +39,17 @@ final class SplitInvariants {
     private final List<Consumer<Stage>> listeners = new ArrayList<>();
     private Stage stage = Stage.NO_SPLIT;
 
-    SplitInvariants(World world, ActorSystem<?> system, SplitSetup setup) {
-        this.world = world;
-        this.system = system;
+    SplitInvariants(SimulatedCluster cluster, ClusterSetup setup) {
+        this.world = cluster.world();
+        this.cluster = cluster;
         this.violations = new Violations(world);
-        this.histories = new EntityHistories(violations, setup);
+        this.histories = new EntityHistories(violations);
         this.commands = new CommandInvariants(
-                world, system, setup.machines(), setup.proxy().giveUpAfter(), SplitClients.TIMEOUT);
+                world,
+                cluster.system().system(),
+                setup.machines(),
+                setup.proxy().giveUpAfter(),
+                SplitClients.TIMEOUT);
         this.initialGroups = setup.groups();
         for (EntityGroup initial : layout().groups(HashChain.KEY)) {
             CommittedGroup group = addGroup(setup.members());
@@ -56,8 +59,7 @@ final class SplitInvariants {
     }
 
     private CommittedGroup addGroup(List<NodeId> members) {
-        CommittedGroup group =
-                new CommittedGroup(groups.size(), Configuration.of(members), system, violations, this::onCommitted);
+        CommittedGroup group = new CommittedGroup(groups.size(), members, cluster, violations, this::onCommitted);
         groups.add(group);
         return group;
     }
@@ -124,7 +126,7 @@ final class SplitInvariants {
             CommittedGroup heir = groups.get(released.group());
             violations.require(
                     heir.isStateDurable(), "A handover was released before a quorum had a snapshot", group, heir);
-        } else if (!event.entityId().isEmpty()) {
+        } else if (!event.entityId().isEmpty() && !(event instanceof EntityEvent.HandoverErased)) {
             violations.require(
                     group.slices().get(HashChain.KEY.sliceOf(event.entityId())),
                     "A group committed an event for a slice that it does not own",
@@ -134,6 +136,8 @@ final class SplitInvariants {
                 entities.put(
                         event.entityId(),
                         histories.onCommitted(event.entityId(), happened.event(HashChain.Event.class)));
+            } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.Deleted) {
+                entities.remove(event.entityId());
             }
         }
         group.expect(group.index(), entities);

@@ -7,70 +7,55 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Split;
 import org.uitto.log.Configuration;
-import org.uitto.log.MembershipChange;
-import org.uitto.replicated.MembershipOutcome;
-import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.RaftSimulation;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.invariants.RaftInvariants;
 
-/**
- * One run in which the groups of an entity type are split under load, with faults and changes of members. The seed
- * determines the whole run.
- */
-public final class SplitSimulation {
-
-    private static final int TRACE_LINES = 100;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+/** The first part of a {@link ClusterSimulation}: groups are split under load, with faults, changes of members, backups and erasures. */
+final class SplitSimulation {
 
     /** The time for which the operator waits for a split during faults. */
     private static final Duration SPLIT_TIMEOUT = Duration.ofSeconds(40);
 
-    /** The time that the cluster has for each step without faults. */
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-
     private final World world;
-    private final SplitSetup setup;
-    private final SplitCluster cluster;
+    private final ClusterSetup setup;
+    private final EntityCluster cluster;
+    private final OperatorCommands commands;
+    private final Erasures erasures;
     private final SplitInvariants invariants;
     private final SplitClients clients;
     private final SplitFaults faults;
     private final SeededRandom random;
 
-    private SplitSimulation(World world) {
-        this.world = world;
-        this.setup = SplitSetup.drawn(world.random("setup"));
-        this.cluster = new SplitCluster(world, setup);
+    SplitSimulation(EntityCluster cluster, OperatorCommands commands, Erasures erasures) {
+        this.world = cluster.world();
+        this.setup = cluster.setup();
+        this.cluster = cluster;
+        this.commands = commands;
+        this.erasures = erasures;
         this.invariants = cluster.invariants();
         this.clients = new SplitClients(cluster);
-        this.faults = new SplitFaults(cluster);
+        this.faults = new SplitFaults(cluster, commands, erasures);
         this.random = world.random("splits");
     }
 
-    /**
-     * Runs a seed. The faults of the report are counted as "STAGE: KIND", and its splits as "OUTCOME: PHASE".
-     *
-     * @throws SimulationFailure at the first violation, with the steps that led to it
-     */
-    public static RaftSimulation.Report run(long seed) {
-        World world = World.ofSeed(seed);
-        world.trace().keepLast(TRACE_LINES);
-        return new SplitSimulation(world).run();
+    int requestCount() {
+        return clients.requestCount();
     }
 
-    private RaftSimulation.Report run() {
-        world.trace().add(setup.toString());
+    /** Bootstraps the cluster and runs the splits. Returns the faults as "STAGE: KIND", and the splits as "OUTCOME: PHASE". */
+    Map<String, Integer> run() {
+        cluster.histories().switchTo(cluster.histories().newHistory(), Map.of());
         world.network().conditions(SplitFaults.GOOD_CONDITIONS);
         Stream.concat(setup.machines().stream(), setup.clients().stream()).forEach(cluster::start);
-        await("The groups were not upgraded", this::upgrade);
+        commands.connectTo(setup.machines());
+        commands.upgrade(random.chance(0.5) ? ProtocolVersion.THIRD : ProtocolVersion.PRESENT);
+        erasures.writeSecrets();
         clients.connect();
         await("The first commands have no outcome", clients::isIdle);
 
@@ -98,38 +83,20 @@ public final class SplitSimulation {
         clients.checkService();
         await("Requests have no outcome", clients::isIdle);
         await("Timers did not fire", () -> !invariants.histories().hasPendingTimers());
-        return report();
+        erasures.complete();
+        Map<String, Integer> counts = new TreeMap<>(faults.counts());
+        invariants.layout().splits().forEach(split -> counts.merge("OUTCOME: " + split.phase(), 1, Integer::sum));
+        return counts;
     }
 
     private void await(String problem, BooleanSupplier condition) {
-        long endNanos = world.nowNanos() + LIMIT.toNanos();
-        do {
-            world.runFor(POLL_INTERVAL);
-            invariants
-                    .violations()
-                    .require(
-                            world.nowNanos() < endNanos,
-                            problem + " without faults",
-                            invariants.layout(),
-                            invariants.groups());
-        } while (!condition.getAsBoolean());
-    }
-
-    /** Asks the groups for the protocol version of the run, and returns whether all have it. */
-    private boolean upgrade() {
-        List<CommittedGroup> old = invariants.groups().stream()
-                .filter(group -> group.raft().committedConfiguration().version() < setup.version())
-                .toList();
-        MembershipChange change = MembershipChange.NONE.agreeingOn(setup.version());
-        old.forEach(group -> cluster.leaderOf(group)
-                .ifPresent(leader -> cluster.<MembershipOutcome>tell(
-                        leader, group, replyTo -> new ReplicaInput.ChangeMembers(change, replyTo))));
-        return old.isEmpty();
+        world.runFor(Duration.ZERO); // Sends the requests that are due.
+        cluster.await(problem + " without faults", condition, () -> List.of(invariants.layout(), invariants.groups()));
     }
 
     /** Requests {@code count} splits at once, and waits for their outcomes. */
     private void split(int count, boolean mustSucceed) {
-        EntityProcess operator = cluster.processOf(setup.clients().get(2)).orElseThrow();
+        EntityProcess operator = cluster.entitiesOn(setup.clients().get(2)).orElseThrow();
         List<Integer> ended = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int slice = chooseSlice();
@@ -151,7 +118,7 @@ public final class SplitSimulation {
                                 ended.add(slice);
                             }));
         }
-        world.runUntil(() -> ended.size() == count, LIMIT);
+        world.runUntil(() -> ended.size() == count, EntityCluster.LIMIT);
     }
 
     /** Returns a slice at which no group starts; mostly that of an entity or the next one, to find errors at the boundary. */
@@ -170,41 +137,10 @@ public final class SplitSimulation {
                 .filter(group -> !group.slices().isEmpty())
                 .allMatch(group -> {
                     Configuration members = group.raft().committedConfiguration();
-                    return cluster.leaderOf(group).isPresent()
+                    return cluster.leaderOf(group.id()).isPresent()
                             && !members.isJoint()
                             && members.target().isEmpty()
-                            && members.members().keySet().stream()
-                                    .allMatch(node -> cluster.replicaOf(node, group.id())
-                                            .filter(replica -> replica.appliedIndex() == group.index())
-                                            .isPresent());
+                            && members.members().keySet().stream().allMatch(group::isAppliedOn);
                 });
-    }
-
-    private RaftSimulation.Report report() {
-        Map<String, Integer> counts = new TreeMap<>(faults.counts());
-        invariants.layout().splits().forEach(split -> counts.merge("OUTCOME: " + split.phase(), 1, Integer::sum));
-        return new RaftSimulation.Report(
-                world.seed(),
-                world.trace().hash(),
-                world.steps(),
-                world.nowNanos(),
-                setup.machines().size(),
-                sum(RaftInvariants::leaderCount),
-                sum(RaftInvariants::committedCount),
-                sum(RaftInvariants::compactionCount),
-                sum(RaftInvariants::installationCount),
-                sum(RaftInvariants::reconfigurationCount),
-                clients.requestCount(),
-                false,
-                counts,
-                world.network().countsByName(),
-                new Coverage());
-    }
-
-    private int sum(ToIntFunction<RaftInvariants> count) {
-        return invariants.groups().stream()
-                .map(CommittedGroup::raft)
-                .mapToInt(count)
-                .sum();
     }
 }

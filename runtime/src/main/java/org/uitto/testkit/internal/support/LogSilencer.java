@@ -48,10 +48,15 @@ public final class LogSilencer {
 
     /** Mutes the actor's logger. */
     public static void mute(ActorContext<?> context) {
-        if (!IS_LOGGING_ENABLED && context instanceof ActorContextImpl<?> internal) {
+        if (!IS_LOGGING_ENABLED && context instanceof ActorContextImpl<?> internal && !isMuted(internal)) {
             String system = context.getSystem().name();
             internal.org$apache$pekko$actor$typed$internal$ActorContextImpl$$_logging_$eq(new LoggingContext(
                     NOPLogger.NOP_LOGGER, "", context.getSelf().path().toString(), system, "pekko://" + system, true));
         }
+    }
+
+    private static boolean isMuted(ActorContextImpl<?> context) {
+        LoggingContext logging = context.org$apache$pekko$actor$typed$internal$ActorContextImpl$$_logging();
+        return logging != null && logging.logger() instanceof NOPLogger;
     }
 }

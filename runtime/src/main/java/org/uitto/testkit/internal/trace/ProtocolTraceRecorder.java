@@ -25,7 +25,7 @@ import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.invariants.NodeObserver;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.run.SimulatedClient;
@@ -39,7 +39,7 @@ public final class ProtocolTraceRecorder {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final World world;
-    private final SimulatedCluster cluster;
+    private final SingleGroupCluster cluster;
     private final SeededRandom random;
     private final ProtocolTrace trace;
     private final int maxEvents;
@@ -53,7 +53,7 @@ public final class ProtocolTraceRecorder {
         this.trace = new ProtocolTrace(NODES, maxEvents);
         SimulatedSystem system = world.boot(SimulationConfig.defaults());
         this.cluster =
-                new SimulatedCluster(world, system, NODES, settings(), Long.MAX_VALUE, node -> observerOf(node, bug));
+                new SingleGroupCluster(world, system, NODES, settings(), Long.MAX_VALUE, node -> observerOf(node, bug));
         for (int client = 1; client <= 1 + random.below(3); client++) {
             startClient(system, "c" + client);
         }
@@ -113,7 +113,7 @@ public final class ProtocolTraceRecorder {
     }
 
     private void start(NodeId node) {
-        cluster.start(node, new ReplicatedRegisters());
+        cluster.start(node, ReplicatedRegisters::new);
     }
 
     private void startClient(SimulatedSystem system, String name) {

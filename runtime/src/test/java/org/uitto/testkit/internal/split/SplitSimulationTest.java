@@ -19,7 +19,9 @@ class SplitSimulationTest {
     private static Set<String> run(long firstSeed, long lastSeed) {
         Set<String> seen = new TreeSet<>();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            seen.addAll(SplitSimulation.run(seed).faults().keySet());
+            seen.addAll(ClusterSimulation.run(seed, ClusterSimulation.Focus.SPLITS)
+                    .faults()
+                    .keySet());
         }
         return seen;
     }
@@ -42,7 +44,9 @@ class SplitSimulationTest {
 
     @Test
     void aSeedRunsTheSameEachTime() {
-        assertEquals(SplitSimulation.run(1).traceHash(), SplitSimulation.run(1).traceHash());
+        assertEquals(
+                ClusterSimulation.run(1, ClusterSimulation.Focus.SPLITS).traceHash(),
+                ClusterSimulation.run(1, ClusterSimulation.Focus.SPLITS).traceHash());
     }
 
     @Tag("long")

@@ -1,4 +1,4 @@
-package org.uitto.testkit.internal.operator;
+package org.uitto.testkit.internal.split;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.testkit.internal.operator.SimulatedOperator.Action;
+import org.uitto.testkit.internal.split.SimulatedOperator.Action;
 
 /** Backups, restores, recoveries, moves and rebuilds keep the invariants. A run throws at its first violation. */
 class OperatorSimulationTest {
@@ -21,7 +21,9 @@ class OperatorSimulationTest {
     private static Set<String> run(long firstSeed, long lastSeed) {
         Set<String> performed = new TreeSet<>();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            performed.addAll(OperatorSimulation.run(seed).faults().keySet());
+            performed.addAll(ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR)
+                    .faults()
+                    .keySet());
         }
         return performed;
     }
@@ -39,7 +41,7 @@ class OperatorSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {38, 46, 52})
     void aSeedThatFoundAFaultKeepsTheInvariants(long seed) {
-        assertTrue(OperatorSimulation.run(seed).operationCount() > 0);
+        assertTrue(ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR).operationCount() > 0);
     }
 
     @Tag("long")
@@ -52,8 +54,10 @@ class OperatorSimulationTest {
     void aSeedRunsTheSameEachTime() {
         for (long seed = 1; seed <= 3; seed++) {
             assertEquals(
-                    OperatorSimulation.run(seed).traceHash(),
-                    OperatorSimulation.run(seed).traceHash(),
+                    ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR)
+                            .traceHash(),
+                    ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR)
+                            .traceHash(),
                     "seed " + seed);
         }
     }

@@ -1,14 +1,15 @@
-package org.uitto.testkit.internal.operator;
+package org.uitto.testkit.internal.split;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.uitto.log.Member;
-import org.uitto.log.MembershipChange;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.recovery.RecoveryOutcome;
@@ -17,12 +18,15 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.DiskConditions;
+import org.uitto.testkit.NetworkConditions;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.operator.Ledger.Appended;
+import org.uitto.testkit.internal.split.HashChain.Event;
+import org.uitto.testkit.internal.split.OperatorCommands.Backup;
 
 /**
- * The operator of an {@link OperatorSimulation}. Each action starts and ends with a healthy group whose members are the only nodes that are
+ * The operator of a {@link ClusterSimulation}. Each action starts and ends with a healthy group whose members are the only nodes that are
  * up. Machines that are no longer members keep their disks until they are needed again.
  */
 final class SimulatedOperator {
@@ -42,22 +46,25 @@ final class SimulatedOperator {
         CLOCK_JUMP,
         RESTART,
         LOST_DISK,
-        UPGRADE
+        UPGRADE,
+        SPLIT,
+        ERASE
     }
-
-    /** A backup, with the commands that it must contain, and whether it must contain all events. */
-    private record Backup(Path file, List<Appended> acknowledged, boolean hasAllEvents) {}
 
     /** Longer than any message is in flight. */
     private static final Duration DOWNTIME = Duration.ofSeconds(2);
 
     private final World world;
-    private final OperatorSimulationCluster nodes;
+    private final EntityCluster nodes;
     private final OperatorCommands commands;
     private final OperatorInvariants invariants;
     private final LedgerClientsAndReaders users;
     private final SeededRandom random;
-    private final List<Backup> backups = new ArrayList<>();
+    private final List<Backup> backups;
+    private final Erasures erasures;
+
+    /** The groups at the end of the last action. */
+    private List<String> groups = List.of();
 
     /** The voters of the current history, sorted by name. */
     private List<NodeId> members = List.of();
@@ -65,20 +72,61 @@ final class SimulatedOperator {
     /** Whether the current history must still have its first event. */
     private boolean hasAllEvents;
 
-    /** Bootstraps the group. */
-    SimulatedOperator(OperatorSimulationCluster nodes, OperatorCommands commands, OperatorInvariants invariants) {
+    SimulatedOperator(EntityCluster nodes, OperatorCommands commands, Erasures erasures) {
         this.world = nodes.world();
         this.nodes = nodes;
         this.commands = commands;
-        this.invariants = invariants;
+        this.invariants = nodes.histories();
+        this.erasures = erasures;
+        this.backups = commands.backups();
         this.random = world.random("operator");
-        this.users = new LedgerClientsAndReaders(nodes, invariants);
-        rebuild();
+        this.users = new LedgerClientsAndReaders(nodes);
+    }
+
+    /** Takes over the cluster if it {@code isRunning}, and otherwise bootstraps one. */
+    void start(boolean isRunning) {
+        if (isRunning) {
+            takeOver();
+        } else {
+            nodes.stopCheckingLogs();
+            rebuild();
+        }
+        world.network().conditions(NetworkConditions.drawn(random).milder());
+        nodes.nodes().forEach(node -> world.disks().of(node).conditions(DiskConditions.drawn(random)));
+        users.addClient();
+        users.addClient();
         checkAll();
     }
 
+    /** Moves all groups to the same nodes, and restarts these. */
+    private void takeOver() {
+        nodes.setup().clients().forEach(nodes::kill);
+        List<NodeId> next = random.chance(0.5) ? nodes.setup().members() : some(nodes.nodes(), 3);
+        commands.moveTo(next);
+        setMembers(next);
+        invariants.switchTo(invariants.current(), nodes.invariants().histories().acknowledged());
+        hasAllEvents = nodes.setup().keepsEvents();
+        nodes.stopCheckingLogs();
+        others().forEach(nodes::wipe);
+        members.forEach(nodes::kill);
+        members.forEach(node -> nodes.settings().configure(node, members));
+        members.forEach(nodes::start);
+        users.startTimer(members);
+    }
+
+    /** Performs a random action, and returns it. */
+    Action performAny() {
+        List<Action> possible = Stream.of(Action.values()).filter(this::canDo).toList();
+        // Old nodes exist only after some actions, so an equal share would make their return rare.
+        Action action = possible.contains(Action.OLD_NODES_RETURN) && random.chance(0.3)
+                ? Action.OLD_NODES_RETURN
+                : possible.get(random.below(possible.size()));
+        perform(action);
+        return action;
+    }
+
     /** Returns whether {@code action} makes sense now. */
-    boolean canDo(Action action) {
+    private boolean canDo(Action action) {
         return switch (action) {
             case RESTORE_ON_MAJORITY, RESTORE_ON_MINORITY, RECOVER, LOST_DISK -> members.size() >= 3;
             case OLD_NODES_RETURN -> !oldNodes().isEmpty();
@@ -89,7 +137,7 @@ final class SimulatedOperator {
     }
 
     /** Lets some time pass, performs {@code action}, and checks the result. */
-    void perform(Action action) {
+    private void perform(Action action) {
         runForUpTo(3);
         world.trace().add("operator: " + action + " with members " + members);
         switch (action) {
@@ -107,25 +155,42 @@ final class SimulatedOperator {
             case CLOCK_JUMP -> jumpClock();
             case RESTART -> restart();
             case LOST_DISK -> replaceDisks(some(members, 1));
-            case UPGRADE -> changeMembers(MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT));
+            case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
+            case SPLIT -> split();
+            case ERASE -> erase();
         }
         checkAll();
     }
 
+    private void split() {
+        commands.upgrade(ProtocolVersion.THIRD);
+        commands.split(random.below(EntityTypeKey.SLICES));
+    }
+
+    private void erase() {
+        commands.upgrade(ProtocolVersion.THIRD);
+        while (!erasures.startErasure()) {
+            erasures.writeSecrets();
+        }
+        erasures.complete();
+    }
+
     private void checkAll() {
-        users.await(
+        commands.connectTo(members);
+        groups = commands.groups();
+        nodes.await(
                 "A member did not participate in its group",
-                () -> members.stream().allMatch(this::takesPart),
+                () -> members.stream().allMatch(node -> groups.stream().allMatch(group -> takesPart(node, group))),
                 this::statuses);
-        Appended latest = users.checkService(members);
-        users.checkReaders(latest);
+        Event latest = users.checkService(members);
+        users.checkReader(latest);
         if (hasAllEvents) {
-            users.checkAllEventsAreKept(members, latest);
+            users.checkAllEventsAreKept(commands.process().process(), groups);
         }
     }
 
-    private boolean takesPart(NodeId node) {
-        return commands.status(node)
+    private boolean takesPart(NodeId node, String group) {
+        return commands.status(node, group)
                 .map(ReplicaStatus::group)
                 .filter(status -> status.role() == Role.LEADER || status.role() == Role.FOLLOWER)
                 .filter(status -> status.configurationIndex() <= status.commitIndex())
@@ -135,24 +200,20 @@ final class SimulatedOperator {
     }
 
     private String statuses() {
-        return members.stream().map(commands::status).toList().toString();
+        return members.stream()
+                .flatMap(node -> groups.stream().map(group -> commands.status(node, group)))
+                .toList()
+                .toString();
     }
 
-    private Backup backUp() {
-        List<Appended> acknowledged = invariants.acknowledged();
+    private void backUp() {
         Optional<Path> since = backups.isEmpty() || random.chance(0.5)
                 ? Optional.empty()
                 : Optional.of(anyBackup().file());
-        int before = backups.size();
-        users.await(
+        nodes.retry(
                 "No backup succeeded although a majority is healthy",
-                () -> {
-                    commands.backUp(since).ifPresent(file -> backups.add(new Backup(file, acknowledged, hasAllEvents)));
-                    return backups.size() > before;
-                },
-                this::statuses);
+                () -> commands.backUp(since, invariants.acknowledged(), hasAllEvents));
         world.trace().add("backup " + backups.size() + " is of history", invariants.current());
-        return backups.get(before);
     }
 
     private Backup anyBackup() {
@@ -166,14 +227,12 @@ final class SimulatedOperator {
     /** Gives the cluster up, and starts another one of the same name on empty disks. */
     private void rebuild() {
         replaceCluster(anyMembers(), List.of());
-        invariants.switchTo(invariants.newHistory(), List.of());
-        hasAllEvents = nodes.keepsEvents();
+        invariants.switchTo(invariants.newHistory(), Map.of());
+        hasAllEvents = nodes.setup().keepsEvents();
         members.forEach(nodes::start);
         users.addClient();
         users.startTimer(members);
-        if (random.chance(0.5)) {
-            changeMembers(MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT));
-        }
+        erasures.writeSecrets();
     }
 
     /** After a rebuild the old nodes have the higher terms, so only the history tells a client which leader to follow. */
@@ -192,7 +251,7 @@ final class SimulatedOperator {
         setMembers(next);
         for (NodeId node : without(next, forgotten)) {
             nodes.wipe(node);
-            nodes.configure(node, next);
+            nodes.settings().configure(node, next);
         }
     }
 
@@ -273,25 +332,30 @@ final class SimulatedOperator {
             survivors.forEach(nodes::kill);
             survivors.forEach(nodes::start);
         }
-        users.await(
-                "The forced recovery of a group without a majority was refused",
-                () -> commands.planRecovery(lost).obstacle().isEmpty(),
-                this::statuses);
-        RecoveryPlan plan = commands.planRecovery(lost);
-        invariants.switchTo(invariants.newHistory(), List.of());
-        invariants.assign(new NodeId(plan.survivors().get(0).node()), invariants.current());
-        RecoveryOutcome outcome = commands.recover(plan);
-        invariants.require(
-                outcome.result() == RecoveryOutcome.Result.DONE,
-                "A forced recovery did not complete",
-                outcome::toString);
+        invariants.switchTo(invariants.newHistory(), Map.of());
+        groups.forEach(group -> recover(group, lost));
         hasAllEvents = false; // The survivors may not have copied them all.
         setMembers(survivors);
+        users.startTimer(members);
         users.addClient();
         if (random.chance(0.5)) {
             runBeside(some(lost, 1 + random.below(lost.size())));
         }
         replace(List.of(), lost);
+    }
+
+    private void recover(String group, List<NodeId> lost) {
+        nodes.await(
+                "The forced recovery of a group without a majority was refused",
+                () -> commands.planRecovery(group, lost).obstacle().isEmpty(),
+                this::statuses);
+        RecoveryPlan plan = commands.planRecovery(group, lost);
+        invariants.assign(new NodeId(plan.survivors().get(0).node()), new GroupId(group), invariants.current());
+        RecoveryOutcome outcome = commands.recover(plan);
+        invariants.require(
+                outcome.result() == RecoveryOutcome.Result.DONE,
+                "A forced recovery did not complete",
+                outcome::toString);
     }
 
     private void startOldNodes() {
@@ -320,7 +384,7 @@ final class SimulatedOperator {
         nodes.interruptEventCopies();
         replace(leaving, some(others(), count));
         List<NodeId> rest = without(before, leaving);
-        if (nodes.keepsEvents() && !rest.isEmpty() && rest.size() <= others().size()) {
+        if (nodes.setup().keepsEvents() && !rest.isEmpty() && rest.size() <= others().size()) {
             replace(rest, some(others(), rest.size()));
         }
     }
@@ -329,10 +393,10 @@ final class SimulatedOperator {
     private void startFirstMembersEmpty() {
         List<NodeId> first = members;
         List<NodeId> leaving = some(first, 2);
-        replace(leaving, others());
+        replace(leaving, some(others(), 2));
         checkAll();
         first.forEach(nodes::wipe);
-        first.forEach(node -> nodes.configure(node, first));
+        first.forEach(node -> nodes.settings().configure(node, first));
         users.setIdle(true); // A quiescent group sends the empty member no heartbeats.
         world.runFor(Duration.ofSeconds(10));
         leaving.forEach(nodes::start);
@@ -346,74 +410,65 @@ final class SimulatedOperator {
 
     /** While one follower is down, the state of the other is corrupted and saved in a snapshot. Both restart, and no client writes. */
     private void restartFromDivergentSnapshot() {
-        List<NodeId> followers = some(
-                without(
-                        members,
-                        commands.leader().map(GroupStatus::node).stream().toList()),
-                2);
+        List<NodeId> followers = some(without(members, List.of(commands.leaderOf(groups.get(0)))), 2);
         NodeId corrupted = followers.get(0);
         users.setIdle(true);
         nodes.kill(followers.get(1));
         users.checkService(members);
         users.corrupt(corrupted, members);
         runForUpTo(10);
-        nodes.cluster()
-                .tellReplica(
-                        corrupted, new ReplicaInput.TakeSnapshot(nodes.system().ignoreRef()));
+        nodes.tell(
+                corrupted,
+                OperatorInvariants.FIRST_GROUP,
+                new ReplicaInput.TakeSnapshot(nodes.system().system().ignoreRef()));
         world.runFor(DOWNTIME);
         nodes.kill(corrupted);
         nodes.start(followers.get(1));
         runForUpTo(20); // The verdict on the last comparison may come while the corrupted node is down.
         nodes.start(corrupted);
         world.runFor(Duration.ofSeconds(40));
-        users.await(
+        nodes.await(
                 "A replica's divergent state was not repaired while the group was idle",
-                () -> commands.stateDigest(corrupted).equals(commands.stateDigest(followers.get(1))),
+                () -> stateDigest(corrupted).equals(stateDigest(followers.get(1))),
                 this::statuses);
         users.checkRead(corrupted);
         users.checkService(members);
         users.setIdle(false);
     }
 
+    private Optional<String> stateDigest(NodeId node) {
+        return commands.status(node, groups.get(0)).map(ReplicaStatus::stateDigest);
+    }
+
     /** Changes the voters, and deletes the data of those that leave as soon as the change is reported as done. */
     private void replace(List<NodeId> leaving, List<NodeId> joining) {
-        MembershipChange change = MembershipChange.NONE;
+
         for (NodeId node : joining) {
             nodes.wipe(node);
-            nodes.configure(node, List.of());
+            nodes.settings().configure(node, members);
             nodes.start(node);
-            change = change.adding(node, Member.at(node.value()));
-        }
-        for (NodeId node : leaving) {
-            change = change.removing(node);
         }
         setMembers(Stream.concat(members.stream(), joining.stream()).toList());
-        changeMembers(change);
+        commands.moveTo(without(members, leaving));
         leaving.forEach(nodes::wipe);
         setMembers(without(members, leaving));
-        members.forEach(node -> nodes.configure(node, members));
+        members.forEach(node -> nodes.settings().configure(node, members));
     }
 
-    private void changeMembers(MembershipChange change) {
-        users.await(
-                "A membership change did not complete",
-                () -> commands.changeMembers(change),
-                () -> change + ", " + statuses());
-    }
-
-    /** One node's wall clock is wrong by hours for some seconds; then it is corrected. */
+    /** The wall clock of one node or of all is wrong by hours for some seconds; then it is corrected. */
     private void jumpClock() {
         NodeId any = some(members, 1).get(0);
-        NodeId node =
-                random.chance(0.8) ? commands.leader().map(GroupStatus::node).orElse(any) : any;
-        Duration error = Duration.ofHours(random.between(1, 48));
-        nodes.setClockError(node, random.chance(0.7) ? error : error.negated());
+        NodeId node = random.chance(0.8) ? commands.leaderOf(groups.get(0)) : any;
+        Duration error = Duration.ofHours(random.between(1, 48) * (random.chance(0.7) ? 1 : -1));
+        List<NodeId> wrong =
+                random.chance(0.5) ? members : List.of(node); // The peers bound the error of a single node.
+        wrong.forEach(each -> nodes.setClockError(each, error));
         runForUpTo(10);
         if (random.chance(0.5)) {
             nodes.kill(node);
             runForUpTo(5);
         }
-        nodes.setClockError(node, Duration.ZERO);
+        wrong.forEach(each -> nodes.setClockError(each, Duration.ZERO));
         nodes.start(node);
     }
 
@@ -436,11 +491,11 @@ final class SimulatedOperator {
     }
 
     private List<NodeId> anyMembers() {
-        return some(OperatorSimulationCluster.MACHINES, random.chance(0.75) ? 3 : random.chance(0.5) ? 1 : 5);
+        return some(nodes.nodes(), random.chance(0.75) ? 3 : random.chance(0.5) ? 1 : 5);
     }
 
     private List<NodeId> others() {
-        return without(OperatorSimulationCluster.MACHINES, members);
+        return without(nodes.nodes(), members);
     }
 
     private List<NodeId> oldNodes() {

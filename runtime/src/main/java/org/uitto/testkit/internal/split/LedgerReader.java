@@ -1,15 +1,12 @@
-package org.uitto.testkit.internal.operator;
+package org.uitto.testkit.internal.split;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.SharedKillSwitch;
 import org.uitto.entity.EntityEvent;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
@@ -18,14 +15,21 @@ import org.uitto.events.EventsGoneException;
 import org.uitto.events.HistoryDivergedException;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
-import org.uitto.testkit.internal.operator.Ledger.Appended;
+import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.split.HashChain.Event;
 
 /**
- * Reads the events of the {@link Ledger} with a real stream, as a projection does: after an error it resumes from its stored offset, or from
+ * Reads the events of a {@link HashChain} with a real stream, as a projection does: after an error it resumes from its stored offset, or from
  * where the error tells it to. Each event must directly follow the one before.
  */
 final class LedgerReader {
+    /** The entity that is read. It is in slice 0, which no split moves. */
+    static final String ENTITY_ID = IntStream.iterate(0, number -> number + 1)
+            .mapToObj(number -> "ledger" + number)
+            .filter(id -> HashChain.KEY.sliceOf(id) == 0)
+            .findFirst()
+            .orElseThrow();
+
     private static final Duration RESTART_DELAY = Duration.ofMillis(500);
 
     private final World world;
@@ -33,46 +37,31 @@ final class LedgerReader {
     private final OperatorInvariants invariants;
     private final NodeId name;
     private final Events events;
-    private final SharedKillSwitch stopped = KillSwitches.shared("reader");
     private String storedOffset = EventOffset.NONE.toString();
 
     /** The hash after each event that was read since the last gap, by log index. */
-    private final NavigableMap<Long, Long> hashes = new TreeMap<>(Map.of(0L, Ledger.EMPTY));
-
-    private Optional<String> gap = Optional.empty();
+    private final NavigableMap<Long, Long> hashes =
+            new TreeMap<>(Map.of(0L, HashChain.State.EMPTY.version().hash()));
 
     /** Starts to read from the first event. */
-    LedgerReader(OperatorSimulationCluster nodes, OperatorInvariants invariants, NodeId name, List<NodeId> contacts) {
-        this.world = nodes.world();
-        this.system = nodes.system();
-        this.invariants = invariants;
-        this.name = name;
-        // Waiting for the machines that are down would make a reader slower than these small logs are compacted.
-        this.events = new Events(
-                system,
-                group -> nodes.pages(
-                        name, () -> contacts.stream().filter(nodes::isUp).toList()));
+    LedgerReader(EntityCluster cluster) {
+        SimulatedProcess process = cluster.startClient(cluster.nodes()).process();
+        this.world = cluster.world();
+        this.system = process.system();
+        this.invariants = cluster.histories();
+        this.name = process.id();
+        this.events = new Events(system, process.raft()::eventPages);
         read();
     }
 
     /** Returns whether it has read {@code event}, or skipped it after an error. */
-    boolean hasPassed(Appended event) {
+    boolean hasPassed(Event event) {
         return !hashes.isEmpty()
                 && invariants.chainOf(hashes.lastEntry().getValue()).contains(event.hash());
     }
 
-    /** Returns the message of the first error which reported that events are no longer stored. */
-    Optional<String> gap() {
-        return gap;
-    }
-
-    void stop() {
-        stopped.shutdown();
-    }
-
     private void read() {
-        events.events(EntityEvent.class, SimulatedCluster.GROUP.value(), EventOffset.parse(storedOffset))
-                .via(stopped.flow())
+        events.events(EntityEvent.class, OperatorInvariants.FIRST_GROUP.value(), EventOffset.parse(storedOffset))
                 .runForeach(this::onEvent, system)
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -89,10 +78,11 @@ final class LedgerReader {
 
     private void onEvent(EventEnvelope<EntityEvent> envelope) {
         if (envelope.event() instanceof EntityEvent.Happened happened
-                && happened.entityId().equals(Ledger.ID)
-                && happened.event() instanceof Appended event) {
+                && happened.entityId().equals(ENTITY_ID)
+                && happened.event() instanceof Event event) {
             invariants.require(
-                    hashes.isEmpty() || hashes.lastEntry().getValue() == event.previous(),
+                    hashes.isEmpty()
+                            || hashes.lastEntry().getValue() == event.previous().hash(),
                     "An event reader missed an event without an error",
                     () -> name + " read offset " + envelope.offset() + ", which does not follow " + storedOffset);
             hashes.put(envelope.offset().index(), event.hash());
@@ -103,7 +93,7 @@ final class LedgerReader {
     private void onError(Throwable failure) {
         world.trace().add(name + " fails with " + failure.getClass().getSimpleName());
         if (failure instanceof EventsGoneException gone) {
-            gap = gap.or(() -> Optional.of(String.valueOf(gone.getMessage())));
+
             storedOffset = gone.oldest().toString();
             hashes.clear();
         } else if (failure instanceof HistoryDivergedException diverged) {
@@ -111,7 +101,7 @@ final class LedgerReader {
             storedOffset = shared.toString();
             hashes.tailMap(shared.index(), false).clear();
             if (shared.index() == 0) {
-                hashes.put(0L, Ledger.EMPTY);
+                hashes.put(0L, HashChain.State.EMPTY.version().hash());
             }
         } else {
             invariants.require(

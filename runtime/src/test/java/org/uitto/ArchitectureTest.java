@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.uitto.internal.hosting.ActorSystemEnvironment;
 import org.uitto.log.Lineage;
 import org.uitto.log.store.NotedNumber;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
@@ -127,7 +128,17 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule TIME_AND_RANDOMNESS_ARE_INJECTED = noClasses()
             .that()
-            .resideInAnyPackage("org.uitto.core..", "org.uitto.role..", "org.uitto.replicated..")
+            .resideInAnyPackage(
+                    "org.uitto.core..",
+                    "org.uitto.role..",
+                    "org.uitto.replicated..",
+                    "org.uitto.internal.hosting",
+                    "org.uitto.internal.admin",
+                    "org.uitto.backup..",
+                    "org.uitto.recovery..",
+                    "org.uitto.balance..")
+            .and()
+            .doNotBelongToAnyOf(ActorSystemEnvironment.class)
             .should()
             .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
                     "reads a clock or a random generator",

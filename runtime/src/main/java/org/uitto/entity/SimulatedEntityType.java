@@ -67,7 +67,8 @@ public final class SimulatedEntityType<Command> {
     private final Entity<Command, ?> entity;
     private final EntityTypeRouter router;
 
-    /** Creates the client side of the type. */
+    /** @deprecated pass a {@link Raft}, which a simulation can now assemble */
+    @Deprecated
     public SimulatedEntityType(ActorSystem<?> system, Node node, Entity<Command, ?> entity) {
         this.entity = entity;
         this.router = new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey());

@@ -8,7 +8,7 @@ import org.uitto.testkit.internal.support.InjectedBug;
 
 /**
  * The simulation runs that the public types of this package start. The runs depend on this package, so their
- * implementation is loaded by name, which keeps the dependency one-way.
+ * implementation is loaded by name, which keeps the dependency one-way. Those that test Uitto itself are in uitto-lab.
  */
 @InternalApi
 public abstract class Simulations {
@@ -17,7 +17,7 @@ public abstract class Simulations {
 
     static Simulations get() {
         try {
-            return Class.forName("org.uitto.testkit.internal.DefaultSimulations")
+            return implementation()
                     .asSubclass(Simulations.class)
                     .getConstructor()
                     .newInstance();
@@ -27,29 +27,58 @@ public abstract class Simulations {
         }
     }
 
+    private static Class<?> implementation() throws ClassNotFoundException {
+        try {
+            return Class.forName("org.uitto.laboratory.simulate.LabSimulations");
+        } catch (ClassNotFoundException e) {
+            return Class.forName("org.uitto.testkit.internal.DefaultSimulations");
+        }
+    }
+
+    private static IllegalStateException withoutLab() {
+        return new IllegalStateException(
+                "This simulation tests Uitto itself, and is not part of uitto-runtime. Add uitto-lab or uitto-samples.jar to the class path.");
+    }
+
     /** Runs a seed of {@link RaftSimulation}. */
-    protected abstract RaftSimulation.Report runRaft(long seed, InjectedBug bug);
+    protected RaftSimulation.Report runRaft(long seed, InjectedBug bug) {
+        throw withoutLab();
+    }
 
     /** Runs a seed of {@link RaftSimulation}, and shrinks it if it fails. */
-    protected abstract RaftSimulation.Report checkRaft(long seed, InjectedBug bug);
+    protected RaftSimulation.Report checkRaft(long seed, InjectedBug bug) {
+        throw withoutLab();
+    }
 
     /** Replays a run of {@link RaftSimulation}. */
-    protected abstract Story replayRaft(String token, InjectedBug bug);
+    protected Story replayRaft(String token, InjectedBug bug) {
+        throw withoutLab();
+    }
 
     /** Runs a seed of the simulation of backups, restores and recoveries. */
-    protected abstract RaftSimulation.Report runOperators(long seed);
+    protected RaftSimulation.Report runOperators(long seed) {
+        throw withoutLab();
+    }
 
     /** Runs a seed of the simulation of entity groups that split. */
-    protected abstract RaftSimulation.Report runSplits(long seed);
+    protected RaftSimulation.Report runSplits(long seed) {
+        throw withoutLab();
+    }
 
     /** Implements {@link ScaleSimulation#run}. */
-    protected abstract ScaleSimulation.Report runScale(long seed, int nodeCount, int groupCount);
+    protected ScaleSimulation.Report runScale(long seed, int nodeCount, int groupCount) {
+        throw withoutLab();
+    }
 
     /** Implements {@link ClientHistory#of}. */
-    protected abstract ClientHistory clientHistory(long seed, int operations);
+    protected ClientHistory clientHistory(long seed, int operations) {
+        throw withoutLab();
+    }
 
     /** Implements {@link ProtocolTraceRun#lines}. */
-    protected abstract List<String> protocolTrace(long seed, int maxEvents);
+    protected List<String> protocolTrace(long seed, int maxEvents) {
+        throw withoutLab();
+    }
 
     /** Implements {@link ReplicatedTestKit#check}. */
     protected abstract <Command> TestKitReport check(

@@ -1,5 +1,6 @@
 package org.uitto.mutation;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ final class Mutant {
 
     private final Mutation mutation;
     private final Path folder;
+    private final Path lab;
 
     /**
      * Compiles it.
@@ -29,6 +31,7 @@ final class Mutant {
     Mutant(Mutation mutation, Path root, Path folder) throws IOException {
         this.mutation = mutation;
         this.folder = folder;
+        this.lab = root.resolve("samples/lab/target");
         Path source = folder.resolve("src").resolve(mutation.file());
         Files.createDirectories(source.getParent());
         Files.writeString(source, mutation.source(root));
@@ -58,12 +61,20 @@ final class Mutant {
 
     /** Runs the detector in a child process. Returns its finding in one line, or an empty string. */
     String runDetector() throws IOException, InterruptedException {
+        if (!Files.isDirectory(lab.resolve("test-classes"))) {
+            throw new IllegalStateException("The simulations are not compiled. Run \"mvn test-compile\" first.");
+        }
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx2g",
                         "-cp",
-                        classes() + System.getProperty("path.separator") + CLASS_PATH,
+                        String.join(
+                                File.pathSeparator,
+                                classes().toString(),
+                                CLASS_PATH,
+                                lab.resolve("classes").toString(),
+                                lab.resolve("test-classes").toString()),
                         MutationDetector.class.getName(),
                         mutation.witness())
                 .redirectErrorStream(true)

@@ -260,17 +260,18 @@ class MemberChangeTest extends ScriptedGroup {
         change(MembershipChange.NONE.adding(N4, AT_N4));
         world.node(dead).kill();
         change(MembershipChange.NONE.removing(dead));
-        ask(leader(), MembershipChange.NONE.removing(N4));
+        NodeId leaving = leader();
+        ask(leaving, MembershipChange.NONE.removing(leaving));
         world.runFor(LONG);
 
-        assertTrue(committed().isVoter(N4), "a voter that is up may have the only copy");
+        assertTrue(committed().isVoter(leaving), "a voter that is up may have the only copy");
         assertEquals(2, committed().target().size());
     }
 
     private void startWithHistoryThatCannotBeCopied() {
         cluster.settings().keepsEvents(true);
-        cluster.dropIf((from, message) -> from.equals(N4) && message instanceof ReplicaInput.GetEvents);
+        cluster.dropIf((from, message) -> message instanceof ReplicaInput.GetEvents);
         startGroup();
-        put(150);
+        put(5);
     }
 }

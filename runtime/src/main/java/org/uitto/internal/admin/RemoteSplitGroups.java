@@ -13,8 +13,8 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 
-/** Gives {@link SplitChecks} access to the replicas of a real cluster. */
-public final class RemoteSplitGroups implements SplitChecks.Groups {
+/** Gives {@link SplitChecks} access to the replicas of all nodes. */
+public final class RemoteSplitGroups {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final ActorSystem<?> system;
@@ -34,18 +34,18 @@ public final class RemoteSplitGroups implements SplitChecks.Groups {
         this.running = running;
     }
 
-    @Override
-    public CompletionStage<Optional<GroupStatus>> leader(String group) {
+    /** Returns the status of the leader; empty if none is found. */
+    CompletionStage<Optional<GroupStatus>> leader(String group) {
         return search.find(new GroupId(group), TIMEOUT).thenApply(leader -> leader.map(LeaderSearch.Leader::status));
     }
 
-    @Override
-    public CompletionStage<GroupStatus> status(String group, String address) {
+    /** Returns the status of the replica at {@code address}; fails if it does not reply. */
+    CompletionStage<GroupStatus> status(String group, String address) {
         return adminClient.status(new GroupId(group), address, false, TIMEOUT).thenApply(ReplicaStatus::group);
     }
 
-    @Override
-    public CompletionStage<Optional<GroupStatus>> local(String group) {
+    /** Returns the status of this node's replica; empty if it has none or that does not reply. */
+    CompletionStage<Optional<GroupStatus>> local(String group) {
         GroupId id = new GroupId(group);
         ActorRef<ReplicaInput> replica = running.get(id);
         return adminClient
@@ -53,13 +53,12 @@ public final class RemoteSplitGroups implements SplitChecks.Groups {
                 .thenApply(node -> node.statuses().stream().findFirst().map(ReplicaStatus::group));
     }
 
-    @Override
-    public void requestSnapshot(String group, String address) {
+    /** Asks a replica to take a snapshot, without waiting for it. */
+    void requestSnapshot(String group, String address) {
         adminClient.ask(new GroupId(group), address, SnapshotOutcome.class, ReplicaInput.TakeSnapshot::new, TIMEOUT);
     }
 
-    @Override
-    public CompletionStage<?> changeMembers(String group, MembershipChange change) {
+    CompletionStage<?> changeMembers(String group, MembershipChange change) {
         return MembershipOperation.run(
                 system, adminClient, search, new GroupId(group), Optional.empty(), change, TIMEOUT.multipliedBy(5));
     }

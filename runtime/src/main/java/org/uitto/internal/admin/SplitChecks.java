@@ -26,23 +26,6 @@ public final class SplitChecks {
     /** A member that has not replied for this long counts as down. */
     private static final long MAX_SILENCE_MILLIS = 3_000;
 
-    /** The access to the replicas of all nodes. */
-    public interface Groups {
-        /** Returns the status of the leader; empty if none is found. */
-        CompletionStage<Optional<GroupStatus>> leader(String group);
-
-        /** Returns the status of the replica at {@code address}; fails if it does not reply. */
-        CompletionStage<GroupStatus> status(String group, String address);
-
-        /** Returns the status of this node's replica; empty if it has none or that does not reply. */
-        CompletionStage<Optional<GroupStatus>> local(String group);
-
-        /** Asks a replica to take a snapshot, without waiting for it. */
-        void requestSnapshot(String group, String address);
-
-        CompletionStage<?> changeMembers(String group, MembershipChange change);
-    }
-
     /** The relation of this node to a group. */
     public enum Participation {
         /** It is a member and knows the leader, so it learns of all commits. */
@@ -57,12 +40,12 @@ public final class SplitChecks {
         private final AtomicLong index = new AtomicLong(Long.MAX_VALUE);
     }
 
-    private final Groups groups;
+    private final RemoteSplitGroups groups;
 
     /** The first status of each replica that showed a compaction which was not known to be durable. */
     private final Map<Map.Entry<GroupId, NodeId>, GroupStatus> compacting = new ConcurrentHashMap<>();
 
-    public SplitChecks(Groups groups) {
+    public SplitChecks(RemoteSplitGroups groups) {
         this.groups = groups;
     }
 

@@ -29,7 +29,7 @@ public final class CrashableNode implements NodeObserver {
 
     /** Decides whether a node crashes in the middle of a step. */
     @FunctionalInterface
-    interface CrashPolicy {
+    public interface CrashPolicy {
         /**
          * Returns the crash to inject now, if any.
          *

@@ -26,7 +26,7 @@ import org.uitto.testkit.internal.invariants.RaftInvariants;
  * only by a node that remembers a later one. So a disk is rolled back only while all other nodes do, and no node is
  * restarted until the rollback has been detected.
  */
-final class DataLossLimiter {
+public final class DataLossLimiter {
     private static final int MAX_COPIES = 3;
 
     /** A copy of a disk, with the last incarnation recorded on it. */
@@ -67,7 +67,7 @@ final class DataLossLimiter {
     }
 
     /** Returns whether a node has lost data that it may have acknowledged, or will have after its next restart. */
-    boolean hasUnrepairedLoss() {
+    public boolean hasUnrepairedLoss() {
         return !misdirected.isEmpty() || groups().anyMatch(RaftInvariants::hasLosses);
     }
 
@@ -96,12 +96,12 @@ final class DataLossLimiter {
     }
 
     /** Returns the weight of disk rollbacks among this run's faults; 0 for never. */
-    int weight() {
+    public int weight() {
         return weight;
     }
 
     /** Takes copies of disks for as long as {@code isRunning}. */
-    void startTakingCopies(BooleanSupplier isRunning) {
+    public void startTakingCopies(BooleanSupplier isRunning) {
         if (weight > 0) {
             world.after(Duration.ofMillis(random.between(1, maxPauseMillis)), () -> {
                 if (isRunning.getAsBoolean()) {

@@ -79,7 +79,7 @@ public final class FaultInjector {
     }
 
     /** Makes nodes that start from now on crash according to {@code policies}, instead of the plan. */
-    void useCrashPolicies(Function<NodeId, CrashPolicy> policies) {
+    public void useCrashPolicies(Function<NodeId, CrashPolicy> policies) {
         crashPolicies = policies;
     }
 
@@ -92,7 +92,7 @@ public final class FaultInjector {
         return losses;
     }
 
-    boolean isActive() {
+    public boolean isActive() {
         return active;
     }
 
@@ -166,7 +166,7 @@ public final class FaultInjector {
     }
 
     /** Schedules {@code fault} for when its crash point is reached. */
-    void schedule(PlannedFault fault) {
+    public void schedule(PlannedFault fault) {
         pendingCrashes.add(nodes.get(fault.node()), fault);
     }
 

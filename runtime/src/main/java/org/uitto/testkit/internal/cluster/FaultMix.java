@@ -8,7 +8,7 @@ import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.internal.support.Fault;
 
 /** The weighted fault kinds of one run, and the choice of their targets. */
-final class FaultMix {
+public final class FaultMix {
     private final SeededRandom random;
     private final int nodeCount;
     private final List<WeightedFault> shares = new ArrayList<>();
@@ -16,17 +16,17 @@ final class FaultMix {
 
     private record WeightedFault(Fault fault, int weight) {}
 
-    FaultMix(SeededRandom random, int nodeCount) {
+    public FaultMix(SeededRandom random, int nodeCount) {
         this.random = random;
         this.nodeCount = nodeCount;
     }
 
-    void add(Fault fault, int weight) {
+    public void add(Fault fault, int weight) {
         shares.add(new WeightedFault(fault, weight));
     }
 
     /** Chooses how often faults target the leader, where they expose the most bugs. */
-    void chooseLeaderBias() {
+    public void chooseLeaderBias() {
         leaderBias = random.below(100) / 100.0;
     }
 
@@ -34,7 +34,7 @@ final class FaultMix {
         return shares.isEmpty();
     }
 
-    PlannedFault nextFault(long atNanos) {
+    public PlannedFault nextFault(long atNanos) {
         Fault fault = randomKind();
         int node = random.below(nodeCount);
         boolean isAtLeader = random.chance(leaderBias);

@@ -18,7 +18,7 @@ import org.uitto.testkit.internal.support.Fault;
  */
 public record PlannedFault(
         int number, Fault kind, long atNanos, int node, boolean isAtLeader, int other, Duration lasting, long extent) {
-    PlannedFault numbered(int newNumber) {
+    public PlannedFault numbered(int newNumber) {
         return new PlannedFault(newNumber, kind, atNanos, node, isAtLeader, other, lasting, extent);
     }
 

@@ -102,7 +102,7 @@ public record RunPlan(
     }
 
     /** Returns the start time of the last command or fault. */
-    long lastNanos() {
+    public long lastNanos() {
         return LongStream.concat(
                         commands.stream().mapToLong(PlannedCommand::atNanos),
                         faults.stream().mapToLong(PlannedFault::atNanos))

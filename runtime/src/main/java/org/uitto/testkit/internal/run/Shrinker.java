@@ -12,12 +12,12 @@ import org.uitto.testkit.internal.cluster.RunPlan;
  * Shrinks a failing plan for as long as it fails in the same way: healthy conditions, fewer clients, fewer faults,
  * fewer commands. The number of runs is bounded; the result is the smallest plan found.
  */
-final class Shrinker<R> {
+public final class Shrinker<R> {
     private static final int MAX_RUNS = 250;
     private static final int INTERLEAVINGS = 3;
 
     /** An executed plan, with its finding if it failed. */
-    interface Run {
+    public interface Run {
         RunPlan plan();
 
         Optional<DetectedBug> finding();
@@ -46,7 +46,7 @@ final class Shrinker<R> {
     }
 
     /** Returns the run of the smallest plan found that shows the same bug as {@code failed}. */
-    static <R extends Run> R shortest(R failed, Function<RunPlan, R> runs) {
+    public static <R extends Run> R shortest(R failed, Function<RunPlan, R> runs) {
         DetectedBug finding = failed.finding().orElseThrow();
         Shrinker<R> shrinker = new Shrinker<>(
                 failed.plan(),

@@ -1,0 +1,93 @@
+package org.uitto.laboratory.simulate.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.internal.proxy.ProxySettings;
+import org.uitto.role.internal.RaftSettings;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+
+/**
+ * The random setup of one run of the {@link ClusterSimulation}.
+ *
+ * @param members the initial members of the type's initial groups
+ * @param machines the nodes that host the type: the members, and spare nodes
+ * @param clients the nodes that host nothing
+ * @param groups the initial number of groups
+ * @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested
+ * @param keepsEvents whether the nodes run with {@code uitto.events.keep = all}
+ * @param hasTimer whether an entity has a timer that fires every second
+ * @param initialVersion the protocol version of a new cluster
+ * @param hasFaults false for a run in which every request must succeed in time
+ */
+record ClusterSetup(
+        List<NodeId> members,
+        List<NodeId> machines,
+        List<NodeId> clients,
+        int groups,
+        int splitCount,
+        List<String> entityIds,
+        RaftSettings raft,
+        ProxySettings proxy,
+
+        long snapshotAfterBytes,
+        boolean keepsEvents,
+        boolean hasTimer,
+        int initialVersion,
+        Duration sessionExpiry,
+        boolean hasFaults) {
+
+    /** Draws a setup. The timeouts are close to those of reference.conf, because the split's own timeouts are chosen for them. */
+    static ClusterSetup drawn(SeededRandom random, int actionCount) {
+        boolean hasFaults = random.chance(0.9);
+        int memberCount = random.chance(0.88) ? 3 : random.chance(0.5) ? 1 : 5;
+
+        RaftSettings raft = new RaftSettings(
+                        Duration.ofMillis(150),
+                        Duration.ofMillis(500),
+                        Duration.ofSeconds(1),
+                        Duration.ofMillis(500),
+                        // One entry per message is too slow for the 10,000 indexes that a restore skips.
+                        actionCount == 0 && random.chance(0.5) ? 1 : random.between(8_000, 64_000),
+                        (int) random.between(1, 4),
+                        256_000,
+                        random.chance(0.6) ? 1 : 1_000_000,
+                        (int) random.between(1_000, 8_000),
+                        (int) random.between(1_000, 8_000))
+                .withQuiesceAfter(Duration.ofMillis(random.chance(0.9) ? random.between(200, 1_000) : 0));
+        ProxySettings proxy = new ProxySettings(
+                1_000,
+                random.chance(0.3) ? 2 : 64,
+                1 << 16,
+                1 << 16,
+                (int) random.between(1, 3),
+                Duration.ofMillis(100),
+                Duration.ofMillis(200),
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(actionCount > 2 ? 3 : 10));
+        return new ClusterSetup(
+                SimulatedCluster.nodes("n", memberCount),
+                SimulatedCluster.nodes("n", random.chance(0.75) ? 5 : 6),
+                SimulatedCluster.nodes("c", 3),
+                random.chance(0.75) ? 1 : random.chance(0.7) ? 2 : 3,
+                random.chance(0.75) ? 1 : random.chance(0.7) ? 2 : 3,
+                IntStream.range(0, (int) random.between(3, 8))
+                        .mapToObj(number -> number + "-" + random.below(100_000))
+                        .toList(),
+                raft,
+                proxy,
+                random.chance(0.5) ? random.between(1_000, 6_000) : Long.MAX_VALUE,
+                random.chance(0.5),
+                random.chance(0.4),
+                random.chance(0.5)
+                        ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD)
+                        : ProtocolVersion.PRESENT,
+                hasFaults && actionCount == 0 && random.chance(0.25)
+                        ? Duration.ofMillis(random.between(500, 5_000))
+                        : Duration.ofHours(1),
+                hasFaults);
+    }
+}

@@ -1,0 +1,209 @@
+package org.uitto.laboratory.simulate.cluster;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.Operations;
+import org.uitto.backup.BackupChain;
+import org.uitto.backup.Backups;
+import org.uitto.backup.Restore;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.recovery.RecoveryOutcome;
+import org.uitto.recovery.RecoveryPlan;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+
+/** Calls the admin API from the operator's process, as the commands of the CLI do. Most methods block, and the world runs meanwhile. */
+final class OperatorCommands implements Closeable {
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** A backup, with the versions that it must contain, and whether it must contain all events. */
+    record Backup(Path file, Map<String, HashChain.Version> acknowledged, boolean hasAllEvents) {}
+
+    private final EntityCluster cluster;
+    private final ActorSystem<?> system;
+    private final Path folder;
+    private final List<Backup> backups = new ArrayList<>();
+    private List<NodeId> contacts = List.of();
+    private int fileCount;
+
+    /** Creates a temporary folder for the backups. */
+    OperatorCommands(EntityCluster cluster) throws IOException {
+        this.cluster = cluster;
+        this.system = cluster.system().system();
+        this.folder = Files.createTempDirectory("uitto-simulation");
+    }
+
+    /** Runs the commands that follow in a new process with these contact points. */
+    void connectTo(List<NodeId> nodes) {
+        contacts = nodes;
+        cluster.withEntities(cluster.startOperator(nodes));
+    }
+
+    EntityProcess process() {
+        return cluster.entitiesOn(SimulatedCluster.OPERATOR).orElseThrow();
+    }
+
+    private Operations operations() {
+        return process().process().raft().operations();
+    }
+
+    /** Returns the groups that own slices, in the order of their creation. */
+    List<String> groups() {
+        GroupLayout layout = cluster.retry(
+                "The layout cannot be read", () -> process().entities().layout(REPLY_TIMEOUT));
+        return layout.everOwned(0, EntityTypeKey.SLICES - 1).stream()
+                .map(number -> GroupLayout.nameOf(HashChain.KEY, number))
+                .toList();
+    }
+
+    /** Returns the backups that have succeeded so far. */
+    List<Backup> backups() {
+        return backups;
+    }
+
+    /** Starts the first backup of the run, which faults may make fail. Returns false if there has been one. */
+    boolean startBackup(Map<String, HashChain.Version> acknowledged) {
+        boolean isFirst = fileCount == 0;
+        if (isFirst) {
+            backUp(Optional.empty(), acknowledged, false);
+        }
+        return isFirst;
+    }
+
+    /** Starts a backup, which is incremental if there is a {@code since}. It fails unless it has all groups. */
+    CompletionStage<Boolean> backUp(
+            Optional<Path> since, Map<String, HashChain.Version> acknowledged, boolean hasAllEvents) {
+        Path file = folder.resolve(++fileCount + ".uitto");
+        return operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), file, since, REPLY_TIMEOUT))
+                .thenApply(report -> {
+                    if (!report.failed().isEmpty()) {
+                        throw new IllegalStateException("The backup is partial: " + report.failed());
+                    }
+                    return backups.add(new Backup(file, acknowledged, hasAllEvents));
+                });
+    }
+
+    /** Restores {@code backup} on the first of {@code members}, which is down and has an empty disk. */
+    void restore(Path backup, List<NodeId> members) {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("uitto.node", members.get(0).value()));
+        members.forEach(member -> settings.put("uitto.members." + member, SimulatedCluster.addressOf(member)));
+        try {
+            Restore.through(
+                    system,
+                    ConfigFactory.parseMap(settings)
+                            .withFallback(system.settings().config()),
+                    BackupChain.endingWith(backup));
+        } catch (IOException e) {
+            throw new AssertionError("Failed to restore a backup: " + e.getMessage(), e);
+        }
+    }
+
+    RecoveryPlan planRecovery(String group, List<NodeId> lost) {
+        return cluster.join(operations().recovery().plan(group, lost, REPLY_TIMEOUT));
+    }
+
+    RecoveryOutcome recover(RecoveryPlan plan) {
+        return cluster.join(operations().recovery().carryOut(plan, TIMEOUT));
+    }
+
+    /** Splits the group that owns {@code slice}, unless it starts there. */
+    void split(int slice) {
+        cluster.retry("A split failed", () -> process().entities().split(slice, TIMEOUT));
+    }
+
+    /** Makes all groups use at least this protocol version. */
+    void upgrade(int version) {
+        for (String group : groups()) {
+            if (configurationOf(group).version() < version) {
+                changeMembers(group, MembershipChange.NONE.agreeingOn(version));
+            }
+        }
+    }
+
+    /** Makes {@code voters} the only members of all groups. */
+    void moveTo(List<NodeId> voters) {
+        for (String group : groups()) {
+            Configuration current = configurationOf(group);
+            MembershipChange change = MembershipChange.NONE;
+            for (NodeId node : cluster.nodes()) {
+                if (voters.contains(node) && !current.isVoter(node)) {
+                    change = change.adding(node, SimulatedCluster.memberAt(node));
+                } else if (!voters.contains(node) && current.isMember(node)) {
+                    change = change.removing(node);
+                }
+            }
+            if (!change.equals(MembershipChange.NONE)) {
+                changeMembers(group, change);
+            }
+        }
+    }
+
+    private void changeMembers(String group, MembershipChange change) {
+        cluster.retry(
+                "A membership change did not complete",
+                () -> operations().changeMembers(group, change, TIMEOUT).thenApply(outcome -> {
+                    if (outcome.result() != MembershipOutcome.Result.DONE) {
+                        throw new IllegalStateException(group + ", " + change + ": " + outcome);
+                    }
+                    return outcome;
+                }));
+    }
+
+    List<NodeId> membersOfAllGroups() {
+        List<Configuration> all = groups().stream().map(this::configurationOf).toList();
+        return contacts.stream()
+                .filter(node -> all.stream().allMatch(members -> members.isMember(node)))
+                .toList();
+    }
+
+    private Configuration configurationOf(String group) {
+        return status(leaderOf(group), group).orElseThrow().group().configuration();
+    }
+
+    /** Waits until {@code group} has a leader. Nodes of other histories must be down. */
+    NodeId leaderOf(String group) {
+        GroupId id = new GroupId(group);
+        cluster.await("A group has no leader", () -> cluster.leaderOf(id).isPresent(), () -> group);
+        return cluster.leaderOf(id).orElseThrow();
+    }
+
+    /** Returns the status of a replica, with the checksum of its state; empty if it does not reply. */
+    Optional<ReplicaStatus> status(NodeId node, String group) {
+        return cluster.join(operations()
+                .status(group, SimulatedCluster.addressOf(node), REPLY_TIMEOUT)
+                .handle((status, timeout) -> Optional.ofNullable(status)));
+    }
+
+    /** Deletes the backups. */
+    @Override
+    public void close() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(folder);
+    }
+}

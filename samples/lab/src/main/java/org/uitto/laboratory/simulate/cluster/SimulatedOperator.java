@@ -1,0 +1,520 @@
+package org.uitto.laboratory.simulate.cluster;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.laboratory.simulate.cluster.HashChain.Event;
+import org.uitto.laboratory.simulate.cluster.OperatorCommands.Backup;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.recovery.RecoveryOutcome;
+import org.uitto.recovery.RecoveryPlan;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.DiskConditions;
+import org.uitto.testkit.NetworkConditions;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.World;
+
+/**
+ * The operator of a {@link ClusterSimulation}. Each action starts and ends with a healthy group whose members are the only nodes that are
+ * up. Machines that are no longer members keep their disks until they are needed again.
+ */
+final class SimulatedOperator {
+    /** The actions, each of which is followed by all checks. */
+    enum Action {
+        BACKUP,
+        RESTORE,
+        RESTORE_TWICE,
+        RESTORE_ON_MAJORITY,
+        RESTORE_ON_MINORITY,
+        RECOVER,
+        REBUILD,
+        OLD_NODES_RETURN,
+        MOVE,
+        FIRST_MEMBERS_RETURN,
+        DIVERGENT_SNAPSHOT,
+        CLOCK_JUMP,
+        RESTART,
+        LOST_DISK,
+        UPGRADE,
+        SPLIT,
+        ERASE
+    }
+
+    /** Longer than any message is in flight. */
+    private static final Duration DOWNTIME = Duration.ofSeconds(2);
+
+    private final World world;
+    private final EntityCluster nodes;
+    private final OperatorCommands commands;
+    private final OperatorInvariants invariants;
+    private final LedgerClientsAndReaders users;
+    private final SeededRandom random;
+    private final List<Backup> backups;
+    private final Erasures erasures;
+
+    /** The groups at the end of the last action. */
+    private List<String> groups = List.of();
+
+    /** The voters of the current history, sorted by name. */
+    private List<NodeId> members = List.of();
+
+    /** Whether the current history must still have its first event. */
+    private boolean hasAllEvents;
+
+    SimulatedOperator(EntityCluster nodes, OperatorCommands commands, Erasures erasures) {
+        this.world = nodes.world();
+        this.nodes = nodes;
+        this.commands = commands;
+        this.invariants = nodes.histories();
+        this.erasures = erasures;
+        this.backups = commands.backups();
+        this.random = world.random("operator");
+        this.users = new LedgerClientsAndReaders(nodes);
+    }
+
+    /** Takes over the cluster if it {@code isRunning}, and otherwise bootstraps one. */
+    void start(boolean isRunning) {
+        if (isRunning) {
+            takeOver();
+        } else {
+            nodes.stopCheckingLogs();
+            rebuild();
+        }
+        world.network().conditions(NetworkConditions.drawn(random).milder());
+        nodes.nodes().forEach(node -> world.disks().of(node).conditions(DiskConditions.drawn(random)));
+        users.addClient();
+        users.addClient();
+        checkAll();
+    }
+
+    /** Moves all groups to the same nodes, and restarts these. */
+    private void takeOver() {
+        nodes.setup().clients().forEach(nodes::kill);
+        List<NodeId> next = random.chance(0.5) ? nodes.setup().members() : some(nodes.nodes(), 3);
+        commands.moveTo(next);
+        setMembers(next);
+        invariants.switchTo(invariants.current(), nodes.invariants().histories().acknowledged());
+        hasAllEvents = nodes.setup().keepsEvents();
+        nodes.stopCheckingLogs();
+        others().forEach(nodes::wipe);
+        members.forEach(nodes::kill);
+        members.forEach(node -> nodes.settings().configure(node, members));
+        members.forEach(nodes::start);
+        users.startTimer(members);
+    }
+
+    /** Performs a random action, and returns it. */
+    Action performAny() {
+        List<Action> possible = Stream.of(Action.values()).filter(this::canDo).toList();
+        // Old nodes exist only after some actions, so an equal share would make their return rare.
+        Action action = possible.contains(Action.OLD_NODES_RETURN) && random.chance(0.3)
+                ? Action.OLD_NODES_RETURN
+                : possible.get(random.below(possible.size()));
+        perform(action);
+        return action;
+    }
+
+    /** Returns whether {@code action} makes sense now. */
+    private boolean canDo(Action action) {
+        return switch (action) {
+            case RESTORE_ON_MAJORITY, RESTORE_ON_MINORITY, RECOVER, LOST_DISK -> members.size() >= 3;
+            case OLD_NODES_RETURN -> !oldNodes().isEmpty();
+            case MOVE -> !others().isEmpty();
+            case FIRST_MEMBERS_RETURN, DIVERGENT_SNAPSHOT -> members.size() == 3;
+            default -> true;
+        };
+    }
+
+    /** Lets some time pass, performs {@code action}, and checks the result. */
+    private void perform(Action action) {
+        runForUpTo(3);
+        world.trace().add("operator: " + action + " with members " + members);
+        switch (action) {
+            case BACKUP -> backUp();
+            case RESTORE -> restore(anyBackup(), random.chance(0.5) ? members : anyMembers());
+            case RESTORE_TWICE -> restoreTwice(anyBackup());
+            case RESTORE_ON_MAJORITY -> restoreOnMajority(anyBackup());
+            case RESTORE_ON_MINORITY -> restoreOnMinority(anyBackup());
+            case RECOVER -> recover();
+            case REBUILD -> rebuildBesideOldNodes();
+            case OLD_NODES_RETURN -> startOldNodes();
+            case MOVE -> move();
+            case FIRST_MEMBERS_RETURN -> startFirstMembersEmpty();
+            case DIVERGENT_SNAPSHOT -> restartFromDivergentSnapshot();
+            case CLOCK_JUMP -> jumpClock();
+            case RESTART -> restart();
+            case LOST_DISK -> replaceDisks(some(members, 1));
+            case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
+            case SPLIT -> split();
+            case ERASE -> erase();
+        }
+        checkAll();
+    }
+
+    private void split() {
+        commands.upgrade(ProtocolVersion.THIRD);
+        commands.split(random.below(EntityTypeKey.SLICES));
+    }
+
+    private void erase() {
+        commands.upgrade(ProtocolVersion.THIRD);
+        while (!erasures.startErasure()) {
+            erasures.writeSecrets();
+        }
+        erasures.complete();
+    }
+
+    private void checkAll() {
+        commands.connectTo(members);
+        groups = commands.groups();
+        nodes.await(
+                "A member did not participate in its group",
+                () -> members.stream().allMatch(node -> groups.stream().allMatch(group -> takesPart(node, group))),
+                this::statuses);
+        Event latest = users.checkService(members);
+        users.checkReader(latest);
+        if (hasAllEvents) {
+            users.checkAllEventsAreKept(commands.process().process(), groups);
+        }
+    }
+
+    private boolean takesPart(NodeId node, String group) {
+        return commands.status(node, group)
+                .map(ReplicaStatus::group)
+                .filter(status -> status.role() == Role.LEADER || status.role() == Role.FOLLOWER)
+                .filter(status -> status.configurationIndex() <= status.commitIndex())
+                .map(GroupStatus::configuration)
+                .filter(known -> !known.isJoint() && known.voters().equals(Set.copyOf(members)))
+                .isPresent();
+    }
+
+    private String statuses() {
+        return members.stream()
+                .flatMap(node -> groups.stream().map(group -> commands.status(node, group)))
+                .toList()
+                .toString();
+    }
+
+    private void backUp() {
+        Optional<Path> since = backups.isEmpty() || random.chance(0.5)
+                ? Optional.empty()
+                : Optional.of(anyBackup().file());
+        nodes.retry(
+                "No backup succeeded although a majority is healthy",
+                () -> commands.backUp(since, invariants.acknowledged(), hasAllEvents));
+        world.trace().add("backup " + backups.size() + " is of history", invariants.current());
+    }
+
+    private Backup anyBackup() {
+        if (backups.isEmpty()) {
+            backUp();
+            runForUpTo(5);
+        }
+        return backups.get(random.below(backups.size()));
+    }
+
+    /** Gives the cluster up, and starts another one of the same name on empty disks. */
+    private void rebuild() {
+        replaceCluster(anyMembers(), List.of());
+        invariants.switchTo(invariants.newHistory(), Map.of());
+        hasAllEvents = nodes.setup().keepsEvents();
+        members.forEach(nodes::start);
+        users.addClient();
+        users.startTimer(members);
+        erasures.writeSecrets();
+    }
+
+    /** After a rebuild the old nodes have the higher terms, so only the history tells a client which leader to follow. */
+    private void rebuildBesideOldNodes() {
+        rebuild();
+        if (canDo(Action.OLD_NODES_RETURN)) {
+            checkAll();
+            runBeside(oldNodes());
+        }
+    }
+
+    /** Stops all nodes, and prepares {@code next} as members with empty disks, except for those in {@code forgotten}. */
+    private void replaceCluster(List<NodeId> next, List<NodeId> forgotten) {
+        members.forEach(nodes::kill);
+        world.runFor(DOWNTIME);
+        setMembers(next);
+        for (NodeId node : without(next, forgotten)) {
+            nodes.wipe(node);
+            nodes.settings().configure(node, next);
+        }
+    }
+
+    private void restore(Backup backup, List<NodeId> next) {
+        restore(backup, next, List.of());
+    }
+
+    private void restore(Backup backup, List<NodeId> next, List<NodeId> forgotten) {
+        replaceCluster(next, forgotten);
+        invariants.switchTo(writeBackup(backup), backup.acknowledged());
+        hasAllEvents = backup.hasAllEvents();
+        members.forEach(nodes::start);
+        users.addClient();
+    }
+
+    /** Restores {@code backup} on the first member, and returns the new history. */
+    private int writeBackup(Backup backup) {
+        int history = invariants.newHistory();
+        world.trace()
+                .add(
+                        "backup " + (backups.indexOf(backup) + 1) + " is restored for " + members + " as history",
+                        history);
+        commands.restore(backup.file(), members);
+        invariants.assign(members.get(0), history);
+        return history;
+    }
+
+    private void restoreTwice(Backup backup) {
+        restore(backup, members);
+        runForUpTo(20);
+        restore(backup, members);
+    }
+
+    /** The operator forgets to delete the data of one node. */
+    private void restoreOnMajority(Backup backup) {
+        List<NodeId> forgotten = some(members.subList(1, members.size()), 1);
+        restore(backup, members, forgotten);
+        runForUpTo(15);
+        users.checkService(without(members, forgotten));
+        if (random.chance(0.5)) {
+            backUp();
+        }
+        replaceDisks(forgotten);
+    }
+
+    /** The operator restores one node by mistake. The others have newer data and must continue, also after a restart. */
+    private void restoreOnMinority(Backup backup) {
+        NodeId restored = members.get(0);
+        List<NodeId> majority = without(members, List.of(restored));
+        nodes.wipe(restored);
+        world.runFor(DOWNTIME);
+        writeBackup(backup);
+        nodes.start(restored);
+        runForUpTo(20);
+        users.checkService(majority);
+        if (random.chance(0.5)) {
+            majority.forEach(nodes::kill);
+            majority.forEach(nodes::start);
+            runForUpTo(10);
+            users.checkService(majority);
+        }
+        replaceDisks(List.of(restored));
+    }
+
+    /** A majority is lost, possibly after the survivors have fallen behind. Some lost nodes may return before they are replaced. */
+    private void recover() {
+        List<NodeId> lost = some(members, members.size() / 2 + 1);
+        List<NodeId> survivors = without(members, lost);
+        if (random.chance(0.7)) {
+            world.network().partition(survivors, lost);
+            runForUpTo(10);
+        }
+        lost.forEach(nodes::kill);
+        world.runFor(DOWNTIME);
+        world.network().healAll();
+        if (world.random("restart of the survivors of " + invariants.current())
+                .chance(0.3)) { // They forget the commit index.
+            survivors.forEach(nodes::kill);
+            survivors.forEach(nodes::start);
+        }
+        invariants.switchTo(invariants.newHistory(), Map.of());
+        groups.forEach(group -> recover(group, lost));
+        hasAllEvents = false; // The survivors may not have copied them all.
+        setMembers(survivors);
+        users.startTimer(members);
+        users.addClient();
+        if (random.chance(0.5)) {
+            runBeside(some(lost, 1 + random.below(lost.size())));
+        }
+        replace(List.of(), lost);
+    }
+
+    private void recover(String group, List<NodeId> lost) {
+        nodes.await(
+                "The forced recovery of a group without a majority was refused",
+                () -> commands.planRecovery(group, lost).obstacle().isEmpty(),
+                this::statuses);
+        RecoveryPlan plan = commands.planRecovery(group, lost);
+        invariants.assign(new NodeId(plan.survivors().get(0).node()), new GroupId(group), invariants.current());
+        RecoveryOutcome outcome = commands.recover(plan);
+        invariants.require(
+                outcome.result() == RecoveryOutcome.Result.DONE,
+                "A forced recovery did not complete",
+                outcome::toString);
+    }
+
+    private void startOldNodes() {
+        List<NodeId> old = oldNodes();
+        runBeside(random.chance(0.7) ? old : some(old, 1));
+    }
+
+    /** Runs nodes with the data of other histories for a while. The members must not be affected. */
+    private void runBeside(List<NodeId> old) {
+        old.forEach(nodes::start);
+        runForUpTo(30);
+        users.checkService(members);
+        members.forEach(nodes::kill); // The clients search for a leader, and may find that of the old nodes.
+        world.runFor(Duration.ofSeconds(15));
+        members.forEach(nodes::start);
+        users.checkService(members);
+        old.forEach(nodes::kill);
+        world.runFor(DOWNTIME);
+    }
+
+    /** Replaces some members, and possibly the rest right afterwards. The new members cannot copy old events at first. */
+    private void move() {
+        List<NodeId> before = members;
+        int count = 1 + random.below(Math.min(members.size(), others().size()));
+        List<NodeId> leaving = some(members, count);
+        nodes.interruptEventCopies();
+        replace(leaving, some(others(), count));
+        List<NodeId> rest = without(before, leaving);
+        if (nodes.setup().keepsEvents() && !rest.isEmpty() && rest.size() <= others().size()) {
+            replace(rest, some(others(), rest.size()));
+        }
+    }
+
+    /** Two of three nodes are replaced, and the third loses its disk. All three start again with empty disks and their old settings. */
+    private void startFirstMembersEmpty() {
+        List<NodeId> first = members;
+        List<NodeId> leaving = some(first, 2);
+        replace(leaving, some(others(), 2));
+        checkAll();
+        first.forEach(nodes::wipe);
+        first.forEach(node -> nodes.settings().configure(node, first));
+        users.setIdle(true); // A quiescent group sends the empty member no heartbeats.
+        world.runFor(Duration.ofSeconds(10));
+        leaving.forEach(nodes::start);
+        runForUpTo(5);
+        first.forEach(nodes::start);
+        runForUpTo(20);
+        users.setIdle(false);
+        users.checkService(without(members, first));
+        leaving.forEach(nodes::wipe);
+    }
+
+    /** While one follower is down, the state of the other is corrupted and saved in a snapshot. Both restart, and no client writes. */
+    private void restartFromDivergentSnapshot() {
+        List<NodeId> followers = some(without(members, List.of(commands.leaderOf(groups.get(0)))), 2);
+        NodeId corrupted = followers.get(0);
+        users.setIdle(true);
+        nodes.kill(followers.get(1));
+        users.checkService(members);
+        users.corrupt(corrupted, members);
+        runForUpTo(10);
+        nodes.tell(
+                corrupted,
+                OperatorInvariants.FIRST_GROUP,
+                new ReplicaInput.TakeSnapshot(nodes.system().system().ignoreRef()));
+        world.runFor(DOWNTIME);
+        nodes.kill(corrupted);
+        nodes.start(followers.get(1));
+        runForUpTo(20); // The verdict on the last comparison may come while the corrupted node is down.
+        nodes.start(corrupted);
+        world.runFor(Duration.ofSeconds(40));
+        nodes.await(
+                "A replica's divergent state was not repaired while the group was idle",
+                () -> stateDigest(corrupted).equals(stateDigest(followers.get(1))),
+                this::statuses);
+        users.checkRead(corrupted);
+        users.checkService(members);
+        users.setIdle(false);
+    }
+
+    private Optional<String> stateDigest(NodeId node) {
+        return commands.status(node, groups.get(0)).map(ReplicaStatus::stateDigest);
+    }
+
+    /** Changes the voters, and deletes the data of those that leave as soon as the change is reported as done. */
+    private void replace(List<NodeId> leaving, List<NodeId> joining) {
+
+        for (NodeId node : joining) {
+            nodes.wipe(node);
+            nodes.settings().configure(node, members);
+            nodes.start(node);
+        }
+        setMembers(Stream.concat(members.stream(), joining.stream()).toList());
+        commands.moveTo(without(members, leaving));
+        leaving.forEach(nodes::wipe);
+        setMembers(without(members, leaving));
+        members.forEach(node -> nodes.settings().configure(node, members));
+    }
+
+    /** The wall clock of one node or of all is wrong by hours for some seconds; then it is corrected. */
+    private void jumpClock() {
+        NodeId any = some(members, 1).get(0);
+        NodeId node = random.chance(0.8) ? commands.leaderOf(groups.get(0)) : any;
+        Duration error = Duration.ofHours(random.between(1, 48) * (random.chance(0.7) ? 1 : -1));
+        List<NodeId> wrong =
+                random.chance(0.5) ? members : List.of(node); // The peers bound the error of a single node.
+        wrong.forEach(each -> nodes.setClockError(each, error));
+        runForUpTo(10);
+        if (random.chance(0.5)) {
+            nodes.kill(node);
+            runForUpTo(5);
+        }
+        wrong.forEach(each -> nodes.setClockError(each, Duration.ZERO));
+        nodes.start(node);
+    }
+
+    private void restart() {
+        List<NodeId> victims = some(members, 1 + random.below(members.size()));
+        victims.forEach(nodes::kill);
+        runForUpTo(5);
+        victims.forEach(nodes::start);
+    }
+
+    private void replaceDisks(List<NodeId> victims) {
+        victims.forEach(nodes::wipe);
+        world.runFor(DOWNTIME);
+        victims.forEach(nodes::start);
+    }
+
+    private void setMembers(List<NodeId> next) {
+        members = next.stream().sorted().toList();
+        commands.connectTo(members);
+    }
+
+    private List<NodeId> anyMembers() {
+        return some(nodes.nodes(), random.chance(0.75) ? 3 : random.chance(0.5) ? 1 : 5);
+    }
+
+    private List<NodeId> others() {
+        return without(nodes.nodes(), members);
+    }
+
+    private List<NodeId> oldNodes() {
+        return others().stream().filter(invariants::isForeign).toList();
+    }
+
+    private List<NodeId> some(List<NodeId> candidates, int count) {
+        List<NodeId> chosen = new ArrayList<>(candidates);
+        while (chosen.size() > count) {
+            chosen.remove(random.below(chosen.size()));
+        }
+        return chosen;
+    }
+
+    private static List<NodeId> without(List<NodeId> all, List<NodeId> excluded) {
+        return all.stream().filter(node -> !excluded.contains(node)).toList();
+    }
+
+    private void runForUpTo(int seconds) {
+        world.runFor(Duration.ofMillis(random.between(1, seconds * 1_000L)));
+    }
+}

@@ -1,0 +1,58 @@
+package org.uitto.laboratory.simulate.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.uitto.laboratory.simulate.cluster.SimulatedOperator.Action;
+
+/** Backups, restores, recoveries, moves and rebuilds keep the invariants. A run throws at its first violation. */
+class OperatorSimulationTest {
+
+    /** Returns the actions that the seeds have performed. */
+    private static Set<String> run(long firstSeed, long lastSeed) {
+        Set<String> performed = new TreeSet<>();
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
+            performed.addAll(ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR)
+                    .faults()
+                    .keySet());
+        }
+        performed.retainAll(allActions());
+        return performed;
+    }
+
+    private static Set<String> allActions() {
+        return Stream.of(Action.values()).map(Action::name).collect(Collectors.toSet());
+    }
+
+    @Test
+    void everyActionKeepsTheInvariants() {
+        Set<String> performed = new TreeSet<>();
+        for (long seed = 1; seed <= 40 && !performed.equals(allActions()); seed++) {
+            performed.addAll(run(seed, seed));
+        }
+        assertEquals(allActions(), performed);
+    }
+
+    @Tag("long")
+    @Test
+    void moreSeedsKeepTheInvariants() {
+        assertEquals(allActions(), run(1, 100));
+    }
+
+    @Test
+    void aSeedRunsTheSameEachTime() {
+        for (long seed = 1; seed <= 3; seed++) {
+            assertEquals(
+                    ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR)
+                            .traceHash(),
+                    ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR)
+                            .traceHash(),
+                    "seed " + seed);
+        }
+    }
+}

@@ -1,5 +1,7 @@
 package org.uitto.replicated.internal.events;
 
+import org.apache.pekko.actor.Cancellable;
+import java.util.concurrent.TimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,8 +149,7 @@ final class StoredPages {
         }
         CompletableFuture<Optional<EventPage>> found = new CompletableFuture<>();
         store.tell(new HistoryStore.Find(index, found), ActorRef.noSender());
-        context.pipeToSelf(
-                found.orTimeout(FIND_TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+        Cancellable timeout = context.getSystem().scheduler().scheduleOnce(FIND_TIMEOUT, () -> found.completeExceptionally(new TimeoutException()), context.getExecutionContext()); context.pipeToSelf(found.whenComplete((page, failure) -> timeout.cancel()),
                 (page, failure) -> new HistoryTask(failure == null ? () -> reader.accept(page) : onFailure));
     }
 }

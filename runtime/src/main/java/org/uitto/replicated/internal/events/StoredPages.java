@@ -1,16 +1,15 @@
 package org.uitto.replicated.internal.events;
 
-import org.apache.pekko.actor.Cancellable;
-import java.util.concurrent.TimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -149,7 +148,14 @@ final class StoredPages {
         }
         CompletableFuture<Optional<EventPage>> found = new CompletableFuture<>();
         store.tell(new HistoryStore.Find(index, found), ActorRef.noSender());
-        Cancellable timeout = context.getSystem().scheduler().scheduleOnce(FIND_TIMEOUT, () -> found.completeExceptionally(new TimeoutException()), context.getExecutionContext()); context.pipeToSelf(found.whenComplete((page, failure) -> timeout.cancel()),
+        Cancellable timeout = context.getSystem()
+                .scheduler()
+                .scheduleOnce(
+                        FIND_TIMEOUT,
+                        () -> found.completeExceptionally(new TimeoutException()),
+                        context.getExecutionContext());
+        context.pipeToSelf(
+                found.whenComplete((page, failure) -> timeout.cancel()),
                 (page, failure) -> new HistoryTask(failure == null ? () -> reader.accept(page) : onFailure));
     }
 }

@@ -27,9 +27,8 @@ public final class NodeInputInterceptor extends BehaviorInterceptor<RaftInput, R
     public Behavior<RaftInput> aroundReceive(
             TypedActorContext<RaftInput> context, RaftInput input, ReceiveTarget<RaftInput> target) {
         observers.forEach(observer -> observer.onInput(input));
-        LogSilencer.mute(
-                context.asJava()); // A node sets its logger name when it gets its start permit, which recreates the
-        // logger.
+        // A node sets its logger name when it gets its start permit, which recreates the logger.
+        LogSilencer.mute(context.asJava());
         return target.apply(context, input);
     }
 }

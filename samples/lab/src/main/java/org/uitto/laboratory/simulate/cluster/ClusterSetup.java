@@ -18,6 +18,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
  * @param clients the nodes that host nothing
  * @param groups the initial number of groups
  * @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested
+ * @param comparesStates whether the replicas compare their states
  * @param keepsEvents whether the nodes run with {@code uitto.events.keep = all}
  * @param hasTimer whether an entity has a timer that fires every second
  * @param initialVersion the protocol version of a new cluster
@@ -34,6 +35,7 @@ record ClusterSetup(
         ProxySettings proxy,
 
         long snapshotAfterBytes,
+        boolean comparesStates,
         boolean keepsEvents,
         boolean hasTimer,
         int initialVersion,
@@ -68,9 +70,11 @@ record ClusterSetup(
                 Duration.ofMillis(200),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(actionCount > 2 ? 3 : 10));
+        // The actions of the operator need spare nodes, and replicas that compare their states.
+        int machineCount = actionCount == 0 && random.chance(0.5) ? memberCount : random.chance(0.75) ? 5 : 6;
         return new ClusterSetup(
                 SimulatedCluster.nodes("n", memberCount),
-                SimulatedCluster.nodes("n", random.chance(0.75) ? 5 : 6),
+                SimulatedCluster.nodes("n", machineCount),
                 SimulatedCluster.nodes("c", 3),
                 random.chance(0.75) ? 1 : random.chance(0.7) ? 2 : 3,
                 random.chance(0.75) ? 1 : random.chance(0.7) ? 2 : 3,
@@ -80,6 +84,7 @@ record ClusterSetup(
                 raft,
                 proxy,
                 random.chance(0.5) ? random.between(1_000, 6_000) : Long.MAX_VALUE,
+                actionCount > 0 || random.chance(0.2),
                 random.chance(0.5),
                 random.chance(0.4),
                 random.chance(0.5)

@@ -67,7 +67,7 @@ final class EntityCluster extends SimulatedCluster {
                         .sessions(new ClusterSettings.SessionBounds(setup.sessionExpiry(), 1_000))
                         .keepsEvents(setup.keepsEvents())
                         .initialVersion(setup.initialVersion())
-                        .comparesStates(true));
+                        .comparesStates(setup.comparesStates()));
         this.setup = setup;
         this.violations = new Violations(world);
         this.invariants = new SplitInvariants(this, setup);

@@ -3,6 +3,7 @@ package org.uitto.laboratory.simulate.cluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -14,8 +15,14 @@ import org.uitto.events.Events;
 import org.uitto.events.EventsGoneException;
 import org.uitto.events.HistoryDivergedException;
 import org.uitto.laboratory.simulate.cluster.HashChain.Event;
+import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.node.ReplicaAddress;
+import org.uitto.replicated.internal.events.EventPageSource;
+import org.uitto.replicated.internal.events.LocalFirstEventPages;
+import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 
 /**
@@ -50,8 +57,28 @@ final class LedgerReader {
         this.system = process.system();
         this.invariants = cluster.histories();
         this.name = process.id();
-        this.events = new Events(system, process.raft()::eventPages);
+        this.events = new Events(system, group -> pages(cluster, process, new GroupId(group)));
         read();
+    }
+
+    /** Omits the nodes that are down. Waiting for them would make the reader slower than these small logs are compacted. */
+    private static EventPageSource pages(EntityCluster cluster, SimulatedProcess process, GroupId group) {
+        return new LocalFirstEventPages(new PagesSetup(
+                process.system(),
+                group,
+                () -> cluster.nodes().stream()
+                        .filter(node -> cluster.processOf(node).isPresent())
+                        .map(SimulatedCluster::addressOf)
+                        .toList(),
+                contact -> process.remoting()
+                        .select(process.settings()
+                                .members()
+                                .replicaPath(
+                                        group, ReplicaAddress.parse(contact).orElseThrow())),
+                members -> {},
+                Optional::empty,
+                Optional.empty(),
+                Duration.ofSeconds(10)));
     }
 
     /** Returns whether it has read {@code event}, or skipped it after an error. */

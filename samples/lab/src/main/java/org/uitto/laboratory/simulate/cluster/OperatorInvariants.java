@@ -283,8 +283,8 @@ final class OperatorInvariants {
         if (history == current && state.commitIndex() > 0) {
             bootstrapped.add(group);
         }
-        if (isLeader && leaderships.add(List.of(group, history, state.term()))) {
-            world.trace().add(node + " leads " + group + " of history " + history + " in term", state.term());
+        if (isLeader && leaderships.add(List.of(group, history, node))) {
+            world.trace().add(node + " first leads " + group + " of history " + history + " in term", state.term());
         }
     }
 

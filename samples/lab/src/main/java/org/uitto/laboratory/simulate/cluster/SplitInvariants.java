@@ -126,7 +126,7 @@ final class SplitInvariants {
             CommittedGroup heir = groups.get(released.group());
             violations.require(
                     heir.isStateDurable(), "A handover was released before a quorum had a snapshot", group, heir);
-        } else if (!event.entityId().isEmpty() && !(event instanceof EntityEvent.HandoverErased)) {
+        } else if (!event.entityId().isEmpty() && !isErasure(event)) {
             violations.require(
                     group.slices().get(HashChain.KEY.sliceOf(event.entityId())),
                     "A group committed an event for a slice that it does not own",
@@ -136,7 +136,7 @@ final class SplitInvariants {
                 entities.put(
                         event.entityId(),
                         histories.onCommitted(event.entityId(), happened.event(HashChain.Event.class)));
-            } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.Deleted) {
+            } else if (event instanceof EntityEvent.Deleted) {
                 entities.remove(event.entityId());
             }
         }
@@ -145,6 +145,11 @@ final class SplitInvariants {
             world.trace().add(TimeUnit.NANOSECONDS.toMillis(world.nowNanos()) + " ms: " + group + " commits " + event);
             checkOwners(event);
         }
+    }
+
+    /** Former owners record an erasure too. It changes no entity. */
+    private static boolean isErasure(EntityEvent event) {
+        return event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased;
     }
 
     private void onUpdate(Split split) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -45,6 +46,17 @@ public final class ClusterSharding implements Extension {
     private final Set<EntityTypeInfo> types = new LinkedHashSet<>();
 
     private final List<Consumer<EntityTypeInfo>> typeListeners = new ArrayList<>();
+
+    /** A request of an entity to its {@linkplain EntityContext#getShard shard}. */
+    public interface ShardCommand {}
+
+    /**
+     * Asks for the passivation of an entity: it receives its {@linkplain Entity#withStopMessage stop message}, or is stopped if it has none.
+     *
+     * @param entity the entity's {@code context.getSelf()}
+     */
+    public record Passivate<Command>(ActorRef<Command> entity)
+            implements ShardCommand, NoSerializationVerificationNeeded {}
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;

@@ -13,6 +13,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.actor.EntityActorContext;
 import org.uitto.entity.internal.host.EntityHost;
 import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -286,8 +288,11 @@ public final class Entity<Command, E> {
     }
 
     private ReplicatedBehavior<Command, ?, ?> behavior(ActorSystem<?> system, String entityId) {
-        EntityContext<Command> context = new EntityContext<>(typeKey, entityId);
-        return EntityActorContext.unwrap(factory.apply(context), system, context);
+        return behavior(new EntityActor<>(system, entityId, null));
+    }
+
+    private ReplicatedBehavior<Command, ?, ?> behavior(EntityActor<Command> actor) {
+        return EntityActorContext.unwrap(factory.apply(new EntityContext<>(typeKey, actor)), actor);
     }
 
     private static Optional<String> missing(

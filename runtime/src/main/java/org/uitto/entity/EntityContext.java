@@ -1,5 +1,8 @@
 package org.uitto.entity;
 
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.entity.internal.actor.EntityActor;
+
 /**
  * Identifies the entity for which a behavior is created.
  *
@@ -7,11 +10,11 @@ package org.uitto.entity;
  */
 public final class EntityContext<Command> {
     private final EntityTypeKey<Command> typeKey;
-    private final String entityId;
+    private final EntityActor<Command> actor;
 
-    EntityContext(EntityTypeKey<Command> typeKey, String entityId) {
+    EntityContext(EntityTypeKey<Command> typeKey, EntityActor<Command> actor) {
         this.typeKey = typeKey;
-        this.entityId = entityId;
+        this.actor = actor;
     }
 
     /** Returns the entity type. */
@@ -21,7 +24,7 @@ public final class EntityContext<Command> {
 
     /** Returns the entity id. */
     public String getEntityId() {
-        return entityId;
+        return actor.entityId();
     }
 
     /** The Scala name of {@link #getEntityTypeKey}. */
@@ -31,6 +34,16 @@ public final class EntityContext<Command> {
 
     /** The Scala name of {@link #getEntityId}. */
     public String entityId() {
-        return entityId;
+        return actor.entityId();
+    }
+
+    /** Returns the recipient of the entity's {@link ClusterSharding.Passivate}. */
+    public ActorRef<ClusterSharding.ShardCommand> getShard() {
+        return actor.self().narrow();
+    }
+
+    /** The Scala name of {@link #getShard}. */
+    public ActorRef<ClusterSharding.ShardCommand> shard() {
+        return getShard();
     }
 }

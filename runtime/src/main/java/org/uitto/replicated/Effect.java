@@ -72,7 +72,12 @@ public class Effect<Event, State> {
         return this;
     }
 
-    /** Stops the replica on this node after the commit; see {@link EffectFactory#stop()}. */
+    /** Handles the entity's {@linkplain EffectFactory#stash() stashed} commands after the commit, before any other. */
+    public Effect<Event, State> thenUnstashAll() {
+        return then(new PostCommitSideEffect.UnstashAll<>());
+    }
+
+    /** Stops the entity, or the replica of a single actor, after the commit; see {@link EffectFactory#stop()}. */
     public Effect<Event, State> thenStop() {
         return then(new PostCommitSideEffect.Stop<>());
     }

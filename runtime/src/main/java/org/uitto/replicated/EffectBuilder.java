@@ -34,4 +34,9 @@ public final class EffectBuilder<Event, State> extends Effect<Event, State> {
     public ReplyEffect<Event, State> thenNoReply() {
         return new ReplyEffect<>(super.thenNoReply());
     }
+
+    @Override
+    public EffectBuilder<Event, State> thenUnstashAll() {
+        return new EffectBuilder<>(super.thenUnstashAll());
+    }
 }

@@ -49,4 +49,14 @@ public final class EffectFactories<Event, State> extends EffectFactory<Event, St
     public ReplyEffect<Event, State> noReply() {
         return new ReplyEffect<>(super.noReply());
     }
+
+    @Override
+    public ReplyEffect<Event, State> stash() {
+        return new ReplyEffect<>(super.stash());
+    }
+
+    @Override
+    public EffectBuilder<Event, State> unstashAll() {
+        return new EffectBuilder<>(super.unstashAll());
+    }
 }

@@ -51,7 +51,22 @@ public class EffectFactory<Event, State> {
     }
 
     /**
-     * Stops the replica that handles the command, which is the leader, once everything that the handler saw is
+     * Postpones the command until {@link #unstashAll()}. The stash is replicated, and a new leader offers its commands to the entity
+     * again. If it is full, the command is rejected. Only entities have a stash.
+     */
+    public Effect<Event, State> stash() {
+        return new Effect<>(List.of(), List.of(new PostCommitSideEffect.Stash<>()));
+    }
+
+    /** Persists nothing, and then handles the stashed commands. Those that are stashed again wait for the next call. */
+    public Effect<Event, State> unstashAll() {
+        return none.thenUnstashAll();
+    }
+
+    /**
+     * Stops an entity until its next command. Its stashed commands become dead letters.
+     *
+     * <p>In a single actor, stops the replica that handles the command, which is the leader, once everything that the handler saw is
      * committed. Its data is kept, and the other nodes of the group elect a new leader. {@code Raft.start} restarts the
      * replica.
      */

@@ -78,9 +78,4 @@ public abstract class EventSourcedBehavior<Command, Event, State> extends Persis
     public Optional<Config> snapshotPluginConfig() {
         return Optional.empty();
     }
-
-    /** Has no effect: commands are not stashed while events are persisted. */
-    public Optional<Integer> stashCapacity() {
-        return Optional.empty();
-    }
 }

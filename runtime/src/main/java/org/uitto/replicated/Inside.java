@@ -3,6 +3,7 @@ package org.uitto.replicated;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
@@ -84,6 +85,11 @@ public final class Inside {
     /** Delivers {@code signal} to {@code handler}. */
     public static <State> void signal(SignalHandler<State> handler, State state, ReplicaSignal signal) {
         handler.handle(state, signal);
+    }
+
+    /** Delivers {@code signal} to {@code handler}, and returns whether that has a case for it. */
+    public static <State> boolean offer(SignalHandler<State> handler, State state, Signal signal) {
+        return handler.handle(state, signal);
     }
 
     /** Returns a handler that passes the state through {@code mapping} for each signal that it handles. */

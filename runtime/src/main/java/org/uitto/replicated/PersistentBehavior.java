@@ -1,6 +1,7 @@
 package org.uitto.replicated;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.annotation.InternalApi;
@@ -47,6 +48,11 @@ public abstract class PersistentBehavior<Command, Event, State> extends Replicat
     /** Returns the adapter between the state and its form in snapshots and passivated entities. Called once. */
     public SnapshotAdapter<State> snapshotAdapter() {
         return NoOpSnapshotAdapter.instance();
+    }
+
+    /** Returns the maximum number of stashed commands; empty for {@code pekko.persistence.typed.stash-capacity}. */
+    public Optional<Integer> stashCapacity() {
+        return Optional.empty();
     }
 
     /**

@@ -5,4 +5,9 @@ public final class ReplyEffect<Event, State> extends Effect<Event, State> {
     ReplyEffect(Effect<Event, State> effect) {
         super(effect);
     }
+
+    @Override
+    public ReplyEffect<Event, State> thenUnstashAll() {
+        return new ReplyEffect<>(super.thenUnstashAll());
+    }
 }

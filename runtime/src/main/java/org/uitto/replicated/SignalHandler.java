@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.Signal;
 
 /** Handles the {@linkplain ReplicaSignal signals} of a replica. */
 public final class SignalHandler<State> {
-    private record Case<State>(Class<?> signal, BiConsumer<State, ReplicaSignal> handler) {}
+    private record Case<State>(Class<?> signal, BiConsumer<State, Signal> handler) {}
 
     private final List<Case<State>> cases;
 
@@ -29,13 +29,15 @@ public final class SignalHandler<State> {
                 .toList());
     }
 
-    void handle(State state, ReplicaSignal signal) {
+    /** Returns whether a case has matched. */
+    boolean handle(State state, Signal signal) {
         for (Case<State> candidate : cases) {
             if (candidate.signal().isInstance(signal)) {
                 candidate.handler().accept(state, signal);
-                return;
+                return true;
             }
         }
+        return false;
     }
 
     /** Returns the signal types that have a case. */
@@ -55,7 +57,7 @@ public final class SignalHandler<State> {
             return this;
         }
 
-        void add(Class<?> signal, BiConsumer<State, ReplicaSignal> handler) {
+        void add(Class<?> signal, BiConsumer<State, Signal> handler) {
             cases.add(new Case<>(signal, handler));
         }
 

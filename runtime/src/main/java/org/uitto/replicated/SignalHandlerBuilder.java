@@ -3,12 +3,15 @@ package org.uitto.replicated;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.persistence.typed.RecoveryCompleted$;
 
 /**
- * Builds a {@link SignalHandler} for {@linkplain ReplicaSignal replica signals} and the signals of Pekko Persistence. Of the latter, only
- * {@code RecoveryCompleted} is ever delivered.
+ * Builds a {@link SignalHandler} for {@linkplain ReplicaSignal replica signals} and Pekko's signals. Of the latter, a single
+ * actor receives {@code RecoveryCompleted}, and an entity also {@code PostStop}, {@code Terminated} and {@code ChildFailed}.
  */
 public final class SignalHandlerBuilder<State> extends SignalHandler.Builder<State> {
     private static final List<Signal> RECOVERY_SIGNALS =
@@ -28,6 +31,9 @@ public final class SignalHandlerBuilder<State> extends SignalHandler.Builder<Sta
                 add(
                         ReplicaSignal.RecoveryCompleted.class,
                         (state, received) -> handler.accept(state, signal.cast(recovered)));
+                Stream.of(PostStop.class, Terminated.class)
+                        .filter(signal::isAssignableFrom)
+                        .forEach(type -> add(type, (state, received) -> handler.accept(state, signal.cast(received))));
                 return this;
             }
         }

@@ -34,4 +34,9 @@ public final class EffectBuilder<State> extends Effect<State> {
     public ReplyEffect<State> thenNoReply() {
         return new ReplyEffect<>(super.thenNoReply());
     }
+
+    @Override
+    public EffectBuilder<State> thenUnstashAll() {
+        return new EffectBuilder<>(super.thenUnstashAll());
+    }
 }

@@ -44,4 +44,14 @@ public final class EffectFactories<State> extends EffectFactory<State, State> {
     public ReplyEffect<State> noReply() {
         return new ReplyEffect<>(super.noReply());
     }
+
+    @Override
+    public ReplyEffect<State> stash() {
+        return new ReplyEffect<>(super.stash());
+    }
+
+    @Override
+    public EffectBuilder<State> unstashAll() {
+        return new EffectBuilder<>(super.unstashAll());
+    }
 }

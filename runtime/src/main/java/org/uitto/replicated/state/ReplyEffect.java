@@ -5,4 +5,9 @@ public final class ReplyEffect<State> extends Effect<State> {
     ReplyEffect(org.uitto.replicated.Effect<State, State> effect) {
         super(effect);
     }
+
+    @Override
+    public ReplyEffect<State> thenUnstashAll() {
+        return new ReplyEffect<>(super.thenUnstashAll());
+    }
 }

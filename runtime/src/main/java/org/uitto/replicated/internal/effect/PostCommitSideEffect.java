@@ -28,7 +28,20 @@ public sealed interface PostCommitSideEffect<State> {
         }
     }
 
-    /** Stops the replica. */
+    /** Keeps the command in its entity's stash. */
+    record Stash<State>() implements PostCommitSideEffect<State> {}
+
+    /** Makes the entity handle its stashed commands before any other. */
+    record UnstashAll<State>() implements PostCommitSideEffect<State> {}
+
+    /**
+     * Makes the next command of the same actor or entity wait until this effect is complete. Always the last step.
+     *
+     * @param onComplete runs then, with the state after the effect
+     */
+    record Barrier<State>(Consumer<State> onComplete) implements PostCommitSideEffect<State> {}
+
+    /** Stops the entity, or the replica of a single actor. */
     record Stop<State>() implements PostCommitSideEffect<State> {}
 
     /** Rejects the command, unless another step replies to it. */

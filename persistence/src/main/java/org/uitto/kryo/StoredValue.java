@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -151,5 +152,15 @@ public final class StoredValue {
                     + " of class schemas, but the data has defined only " + read.size() + " sets so far.");
         }
         return new StoredValue(input.readBytes(input.readVarInt(true)), read.get(number));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof StoredValue that && Arrays.equals(bytes, that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(bytes);
     }
 }

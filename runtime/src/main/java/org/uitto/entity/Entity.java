@@ -58,11 +58,18 @@ public final class Entity<Command, E> {
     /** Empty to use {@code uitto.entities.groups}. */
     private final OptionalInt groups;
 
+    private final Optional<Command> stopMessage;
+    private final Optional<ClusterShardingSettings> settings;
+
     private Entity(
             EntityTypeKey<Command> typeKey,
             Function<EntityContext<Command>, ? extends Behavior<Command>> factory,
             List<String> ignoredOptions,
-            OptionalInt groups) {
+            OptionalInt groups,
+            Optional<Command> stopMessage,
+            Optional<ClusterShardingSettings> settings) {
+        this.stopMessage = stopMessage;
+        this.settings = settings;
         this.typeKey = typeKey;
         this.factory = factory;
         this.ignoredOptions = List.copyOf(ignoredOptions);
@@ -77,7 +84,7 @@ public final class Entity<Command, E> {
      */
     public static <Command> Entity<Command, ShardingEnvelope<Command>> of(
             EntityTypeKey<Command> typeKey, Function<EntityContext<Command>, ? extends Behavior<Command>> factory) {
-        return new Entity<>(typeKey, factory, List.of(), OptionalInt.empty());
+        return new Entity<>(typeKey, factory, List.of(), OptionalInt.empty(), Optional.empty(), Optional.empty());
     }
 
     /**
@@ -92,15 +99,17 @@ public final class Entity<Command, E> {
             throw new IllegalArgumentException("Entity type " + typeKey.name() + " cannot have " + count
                     + " groups: specify a number from 1 to " + MAX_GROUPS);
         }
-        return new Entity<>(typeKey, factory, ignoredOptions, OptionalInt.of(count));
+        return new Entity<>(typeKey, factory, ignoredOptions, OptionalInt.of(count), stopMessage, settings);
     }
 
-    /**
-     * Has no effect, because entities are passivated automatically and need no stop message. Exists for source
-     * compatibility with Pekko.
-     */
-    public Entity<Command, E> withStopMessage(Command stopMessage) {
-        return ignoring("withStopMessage");
+    /** Returns a copy whose entities receive {@code message} when they are passivated, and then stop themselves. */
+    public Entity<Command, E> withStopMessage(Command message) {
+        return new Entity<>(typeKey, factory, ignoredOptions, groups, Optional.of(message), settings);
+    }
+
+    /** Returns a copy with {@code own} in place of the configured settings. */
+    public Entity<Command, E> withSettings(ClusterShardingSettings own) {
+        return new Entity<>(typeKey, factory, ignoredOptions, groups, stopMessage, Optional.of(own));
     }
 
     /** Has no effect, because all members host all entities. Exists for source compatibility with Pekko. */
@@ -119,7 +128,7 @@ public final class Entity<Command, E> {
     private Entity<Command, E> ignoring(String option) {
         List<String> all = new ArrayList<>(ignoredOptions);
         all.add(option);
-        return new Entity<>(typeKey, factory, all, groups);
+        return new Entity<>(typeKey, factory, all, groups, stopMessage, settings);
     }
 
     EntityTypeKey<Command> typeKey() {
@@ -183,7 +192,8 @@ public final class Entity<Command, E> {
         return new EntityHost<>(
                 system,
                 typeKey,
-                id -> behavior(system, id),
+                this::behavior,
+                settings.orElseGet(() -> ClusterShardingSettings.create(system)).forEntities(stopMessage),
                 hostedClasses(system),
                 thirdVersionReason(system),
                 cacheSize(system.settings().config()),

@@ -117,6 +117,15 @@ public sealed interface EntityEvent extends KryoSerializable {
     /** Like {@link Erased}, in a group that keeps a copy of the moved entity until {@link SlicesReleased}. */
     record HandoverErased(String entityId) implements EntityEvent {}
 
+    /** An entity has stashed a command, which is in an internal serialized form. Streams do not deliver this event. */
+    record Stashed(String entityId, long number, Object command) implements EntityEvent {}
+
+    /** A {@link Stashed} command was handled, or has become a dead letter. */
+    record Unstashed(String entityId, long number) implements EntityEvent {}
+
+    /** Sets whether a new leader starts an entity without waiting for a command. Streams do not deliver this event. */
+    record Remembered(String entityId, boolean isRemembered) implements EntityEvent {}
+
     /** Records a new split, or its next phase, in the type's first group. It belongs to no entity. */
     record SplitUpdated(Split split) implements EntityEvent {
         @Override

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityRecordWithTimers;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -62,6 +63,10 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityEvent.SlicesReleased.class, 494);
         registrations.register(SplitCommand.EraseMoved.class, 495);
         registrations.register(EntityEvent.HandoverErased.class, 496);
+        registrations.register(EntityEvent.Stashed.class, 540, new DurableMailbox.StashedSerializer());
+        registrations.register(EntityEvent.Unstashed.class, 541);
+        registrations.register(EntityEvent.Remembered.class, 542);
+        registrations.register(StartEntity.class, 543);
         registrations.register(
                 entityRefClass(),
                 499,

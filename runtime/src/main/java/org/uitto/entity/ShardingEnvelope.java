@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import java.util.Objects;
+import java.util.Optional;
 import org.uitto.replicated.Envelope;
 
 /**
@@ -23,5 +24,10 @@ public record ShardingEnvelope<Command>(String entityId, Command message) implem
             throw new IllegalArgumentException(
                     "An entity id must have 1 to " + MAX_ID_LENGTH + " characters, not " + entityId.length());
         }
+    }
+
+    @Override
+    public Optional<String> independentPart() {
+        return Optional.of(entityId);
     }
 }

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.persistence.Persistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.host.EntityInstance;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -230,7 +231,8 @@ class EntityHostTest {
                         .build();
             }
         };
-        EntityInstance<Purse.Command> instance = new EntityInstance<>("anna", purse, MutableStateCopier.exact(null));
+        EntityInstance<Purse.Command> instance = new EntityInstance<>(
+                new EntityActor<>(SMALL_CACHE.system(), "anna", null), purse, MutableStateCopier.exact(null));
         Runnable first = instance.initialSignals(purse.emptyState(), 3).orElseThrow();
         Runnable second = instance.initialSignals(purse.emptyState(), 3).orElseThrow();
         first.run();

@@ -11,8 +11,10 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.BehaviorUnwrapper;
+import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.actor.EntityActorContext;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
@@ -31,7 +33,9 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     private InMemoryEntity<Command, Event, State> entity;
 
     /** The commands that the current activation has piped to itself. Other threads add to it. */
-    private Queue<Command> piped = new ConcurrentLinkedQueue<>();
+    private Queue<Object> piped = new ConcurrentLinkedQueue<>();
+
+    private EntityActor<Command> actor;
 
     private EventSourcedBehaviorTestKit(Behavior<Command> behavior, SerializationVerifier verifier) {
         this.behavior = behavior;
@@ -94,9 +98,13 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
     @SuppressWarnings("unchecked") // A Behavior does not declare its events and states.
     private ReplicatedBehavior<Command, Event, State> setUp() {
-        piped = new ConcurrentLinkedQueue<>();
-        return (ReplicatedBehavior<Command, Event, State>)
-                BehaviorUnwrapper.unwrap(behavior, verifier.system(), piped::add);
+        Queue<Object> mailbox = new ConcurrentLinkedQueue<>();
+        piped = mailbox;
+        actor = new EntityActor<>(
+                verifier.system(),
+                "test",
+                EntityActor.Home.standalone(verifier.system(), (own, message) -> mailbox.add(message)));
+        return (ReplicatedBehavior<Command, Event, State>) EntityActorContext.unwrap(behavior, actor);
     }
 
     /** Runs one command. */
@@ -108,14 +116,22 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
     private InMemoryEntity.Outcome<Event, State> run(Command command) {
         verifier.command(command);
+        actor.onMessage(command);
         return entity.handle(command);
     }
 
     /** Runs the piped commands that have arrived, but not those that they cause. */
+    @SuppressWarnings("unchecked") // Its reference accepts only commands.
     private List<InMemoryEntity.Outcome<Event, State>> runPiped() {
         List<InMemoryEntity.Outcome<Event, State>> outcomes = new ArrayList<>();
         for (int count = piped.size(); count > 0; count--) {
-            outcomes.add(run(piped.remove()));
+            Object message = actor.resolve(piped.remove());
+            if (message instanceof Signal signal) {
+                entity.signal(signal);
+            } else if (message != null) {
+                actor.onMessage(message);
+                outcomes.add(entity.handle((Command) message));
+            }
         }
         return outcomes;
     }
@@ -154,6 +170,8 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
     /** Sets up the behavior again, and recovers its state from the deserialized events. */
     public RestartResult<State> restart() {
+        entity.stop();
+        actor.stop();
         entity = new InMemoryEntity<>(setUp(), verifier, journal);
         return new RestartResult<>(entity.state());
     }

@@ -3,8 +3,11 @@ package org.uitto.testkit.persistence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.Deletable;
+import org.uitto.entity.internal.actor.Stash;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
@@ -19,6 +22,7 @@ final class InMemoryEntity<Command, Event, State> {
     private final @Nullable Deletable<State> deletable;
     private final SerializationVerifier verifier;
     private final InMemoryJournal journal;
+    private final Stash<Command> stash = new Stash<>();
     private State state;
     private long sequenceNr;
 
@@ -64,8 +68,35 @@ final class InMemoryEntity<Command, Event, State> {
         return state;
     }
 
-    /** Handles a command and runs its side effects. Nothing is persisted if a handler throws or a value cannot be serialized. */
+    /** Returns whether the behavior has a handler for {@code signal}. */
+    boolean signal(Signal signal) {
+        return behavior.signal(state, signal);
+    }
+
+    /** Delivers {@code PostStop}, and drops the stash. */
+    void stop() {
+        stash.items().forEach(verifier.system().deadLetters()::tell);
+        signal(PostStop.instance());
+    }
+
+    /** Handles a command, and then those that it releases from the stash. The outcome has the events of all. */
     Outcome<Event, State> handle(Command command) {
+        Outcome<Event, State> first = handleOne(command);
+        Outcome<Event, State> last = first;
+        List<Event> events = new ArrayList<>(first.events());
+        while (!last.isStopped()) {
+            Command next = stash.poll();
+            if (next == null) {
+                break;
+            }
+            last = handleOne(next);
+            events.addAll(last.events());
+        }
+        return new Outcome<>(List.copyOf(events), last.state(), first.isUnhandled(), last.isStopped());
+    }
+
+    /** Handles a command and runs its side effects. Nothing is persisted if a handler throws or a value cannot be serialized. */
+    private Outcome<Event, State> handleOne(Command command) {
         Invocation invocation = new Invocation();
         Effect<NumberedEvent, Object> effect = behavior.handle(state, command, invocation, Optional.empty());
         List<Runnable> sideEffects = new ArrayList<>();
@@ -77,7 +108,13 @@ final class InMemoryEntity<Command, Event, State> {
                 sideEffects.add(() -> reply.replyTo().tell(message));
             } else if (step instanceof PostCommitSideEffect.Run<Object> run) {
                 sideEffects.add(() -> run.callback().accept(invocation));
+            } else if (step instanceof PostCommitSideEffect.Stash) {
+                stash.requireRoom(behavior.stashCapacity(), verifier.system());
+                stash.add(command);
+            } else if (step instanceof PostCommitSideEffect.UnstashAll) {
+                sideEffects.add(stash::unstashAll);
             }
+            invocation.isStopped |= step instanceof PostCommitSideEffect.Stop;
             isUnhandled |= step instanceof PostCommitSideEffect.Unhandled;
         }
         List<NumberedEvent> stored = Inside.events(effect);
@@ -134,11 +171,6 @@ final class InMemoryEntity<Command, Event, State> {
         @Override
         public Optional<NumberedEvent> additionalEvent(State last) {
             return Optional.empty();
-        }
-
-        @Override
-        public void stop() {
-            isStopped = true;
         }
     }
 }

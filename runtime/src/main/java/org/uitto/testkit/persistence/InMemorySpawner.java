@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.replicated.PersistentBehavior;
@@ -61,13 +62,21 @@ final class InMemorySpawner implements BiFunction<ReplicatedBehavior<?, ?, ?>, A
                 behavior,
                 new SerializationVerifier(system, false, serializes, false, false),
                 JOURNALS.apply(system).byId().computeIfAbsent(id, unused -> new InMemoryJournal(null)));
-        return Behaviors.receiveMessage(command -> {
-            InMemoryEntity.Outcome<?, ?> outcome = entity.handle(command);
-            if (outcome.isStopped()) {
-                return Behaviors.stopped();
-            }
-            return outcome.isUnhandled() ? Behaviors.unhandled() : Behaviors.same();
-        });
+        return Behaviors.receive(
+                (actor, command) -> {
+                    InMemoryEntity.Outcome<?, ?> outcome = entity.handle(command);
+                    if (outcome.isStopped()) {
+                        return Behaviors.stopped();
+                    }
+                    return outcome.isUnhandled() ? Behaviors.unhandled() : Behaviors.same();
+                },
+                (actor, signal) -> {
+                    if (signal instanceof PostStop) {
+                        entity.stop();
+                        return Behaviors.same();
+                    }
+                    return entity.signal(signal) ? Behaviors.same() : Behaviors.unhandled();
+                });
     }
 
     /** Returns whether the configured in-memory plugin serializes events; empty if none is configured. */

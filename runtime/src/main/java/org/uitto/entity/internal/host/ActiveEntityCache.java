@@ -1,11 +1,17 @@
 package org.uitto.entity.internal.host;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -14,7 +20,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /**
  * A direct-mapped cache of the most recently used entities, with their deserialized states and behaviors. An entity's
- * id determines its bucket, and activating it passivates the previous occupant. Not thread-safe.
+ * id determines its bucket, and activating it passivates the previous occupant. An entity with an {@link Activation} is pinned outside the buckets. Not thread-safe.
  */
 final class ActiveEntityCache<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveEntityCache.class);
@@ -33,8 +39,9 @@ final class ActiveEntityCache<Command> {
         }
     }
 
+    private final ActorSystem<?> system;
     private final EntityTypeKey<Command> key;
-    private final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
+    private final Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors;
     private final KryoCodec codec;
     private final MutableStateCopier guard;
     private final @Nullable ActiveEntity<Command>[] entries;
@@ -43,16 +50,20 @@ final class ActiveEntityCache<Command> {
     private final int[] hashes;
     private final boolean[] needsPassivation;
 
+    private final Map<String, ActiveEntity<Command>> pinned = new HashMap<>();
+    private Consumer<ActiveEntity<Command>> onPinnedEvicted = entity -> {};
     private BooleanSupplier isMemoryFull = () -> false;
     private boolean hasLoggedPassivationFailure;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
     ActiveEntityCache(
+            ActorSystem<?> system,
             EntityTypeKey<Command> key,
-            Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
+            Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors,
             KryoCodec codec,
             MutableStateCopier guard,
             int count) {
+        this.system = system;
         this.key = key;
         this.behaviors = behaviors;
         this.codec = codec;
@@ -74,6 +85,9 @@ final class ActiveEntityCache<Command> {
     }
 
     private @Nullable ActiveEntity<Command> find(String id) {
+        if (isPinned(id)) {
+            return pinned.get(id);
+        }
         int bucket = bucketOf(id);
         ActiveEntity<Command> known = hashes[bucket] == id.hashCode() ? entries[bucket] : null;
         return known != null && known.instance.hasId(id) ? known : null;
@@ -97,13 +111,66 @@ final class ActiveEntityCache<Command> {
                 return activated;
             }
         } else {
-            activated = activateWith(new EntityInstance<>(id, behaviors.apply(id), guard), record);
+            activated = activateWith(newInstance(new EntityActor<>(system, id, null)), record);
         }
         put(id, activated);
         return activated;
     }
 
-    private ActiveEntity<Command> activateWith(EntityInstance<Command> instance, @Nullable EntityRecord record) {
+    /**
+     * Like {@link #activate}, for a command on the leader of {@code term}. A change of leader is a restart, so a behavior that
+     * could tell gets a new instance.
+     */
+    ActiveEntity<Command> activateOnLeader(@Nullable EntityRecord record, String id, long term, EntityActor.Home home) {
+        ActiveEntity<Command> known = find(id);
+        if (known != null
+                && (known.instance.createdInTerm == term
+                        || !(known.instance.needsActivation()
+                                || known.instance.behavior().isPersistentBehavior()))) {
+            return activate(record, id);
+        }
+        EntityActor<Command> actor = new EntityActor<>(system, id, home);
+        try {
+            ActiveEntity<Command> activated = activateWith(newInstance(actor), record);
+            activated.instance.createdInTerm = term;
+            put(id, activated);
+            return activated;
+        } catch (Throwable e) {
+            actor.stop();
+            throw e;
+        }
+    }
+
+    private EntityInstance<Command> newInstance(EntityActor<Command> actor) {
+        return new EntityInstance<>(actor, behaviors.apply(actor), guard);
+    }
+
+    private boolean isPinned(String id) {
+        return !pinned.isEmpty() && pinned.containsKey(id);
+    }
+
+    /** Keeps an entity that has just been activated until {@link #unpin} or {@link #evict}. */
+    void pin(String id) {
+        pinned.put(id, Objects.requireNonNull(find(id)));
+        entries[bucketOf(id)] = null;
+    }
+
+    /** Passivates a pinned entity, and returns it; null if it was evicted. */
+    @Nullable
+    ActiveEntity<Command> unpin(String id) {
+        ActiveEntity<Command> entity = pinned.remove(id);
+        if (entity != null && entity.record != null) {
+            passivate(entity.record);
+        }
+        return entity;
+    }
+
+    void onPinnedEvicted(Consumer<ActiveEntity<Command>> listener) {
+        onPinnedEvicted = listener;
+    }
+
+    /** Returns {@code instance} with the state of {@code record}, and leaves the cache unchanged. */
+    ActiveEntity<Command> activateWith(EntityInstance<Command> instance, @Nullable EntityRecord record) {
         return new ActiveEntity<>(
                 record,
                 record == null
@@ -123,7 +190,9 @@ final class ActiveEntityCache<Command> {
 
     /** Evicts a deleted entity, so that a new entity with the same id gets a new behavior instance. */
     void evict(String id) {
-        if (find(id) != null) {
+        if (isPinned(id)) {
+            onPinnedEvicted.accept(pinned.remove(id));
+        } else if (find(id) != null) {
             entries[bucketOf(id)] = null;
         }
     }
@@ -153,6 +222,10 @@ final class ActiveEntityCache<Command> {
     }
 
     private void put(String id, ActiveEntity<Command> next) {
+        if (isPinned(id)) {
+            pinned.put(id, next);
+            return;
+        }
         int bucket = bucketOf(id);
         ActiveEntity<Command> last = entries[bucket];
         if (needsPassivation[bucket] && last != null && last.instance != next.instance && last.record != null) {

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import com.esotericsoftware.kryo.io.Input;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityCommand.Ring;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
@@ -21,6 +22,16 @@ enum EntityEnvelopes implements EntityAddressing {
     public @Nullable String addresseeOf(Object command) {
         if (command instanceof ShardingEnvelope<?> envelope) {
             return envelope.entityId();
+        } else if (command instanceof ActivationCommand<?> own) {
+            return own.entityId();
+        } else if (command instanceof EntityCommand.Delete<?> delete) {
+            return delete.entityId();
+        } else if (command instanceof EntityCommand.Erase<?> erase) {
+            return erase.entityId();
+        } else if (command instanceof EntityCommand.Import<?> batch) {
+            return batch.entityId();
+        } else if (command instanceof EntityCommand.ForgetImport<?> forget) {
+            return forget.entityId();
         }
         return command instanceof Ring<?> fired ? fired.entityId() : null;
     }

@@ -12,6 +12,7 @@ import org.uitto.entity.EntityEvent.TimersSet;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.split.SplitHandler;
+import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
@@ -83,7 +84,9 @@ final class EntityEventHandler<Command> {
                     id,
                     imported.upTo() == 0 ? null : new ImportOffset(imported.source(), imported.upTo(), false));
         } else if (event instanceof Deleted) {
-            return without(entities, slice, id, record).withOwnEvent(slice, id);
+            return without(entities, slice, id, record).withOwnEvent(slice, id).withMailboxAfter(event);
+        } else if (DurableMailbox.isChangedBy(event)) {
+            return entities.withMailboxAfter(event);
         }
         EntityTable next = isolated(entities, slice, record, event, isLogged);
         if (!isLogged) {

@@ -58,15 +58,21 @@ final class EntityFailures<Command> {
         this.applier = applier;
     }
 
-    /** Returns the entity with its current state, or throws an {@link IllegalStateException} that names it. */
-    ActiveEntity<Command> activate(EntityTable entities, String id, @Nullable EntityRecord found) {
+    /**
+     * Returns the entity with its current state, or throws an {@link IllegalStateException} that names it.
+     *
+     * @param leader null if a passive instance is enough
+     */
+    ActiveEntity<Command> activate(
+            EntityTable entities, String id, @Nullable EntityRecord found, @Nullable Activations<Command> leader) {
         EntityRecord record =
                 found instanceof FailedEntityRecord failed ? find(retry(entities, id, failed, false), id) : found;
         if (record instanceof FailedEntityRecord failed) {
             throw unavailable(failed.failure(), null);
         }
         try {
-            ActiveEntity<Command> entity = cache.activate(record, id);
+            ActiveEntity<Command> entity =
+                    leader == null ? cache.activate(record, id) : leader.activate(entities, record, id);
             if (!notActivated.isEmpty()) {
                 notActivated.remove(id);
             }

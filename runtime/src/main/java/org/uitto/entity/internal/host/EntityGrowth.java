@@ -2,6 +2,7 @@ package org.uitto.entity.internal.host;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.EntityRecord;
@@ -20,7 +21,9 @@ final class EntityGrowth {
     /** Returns the sign of the change in the serialized size of the one entity that {@code events} concern; -1 if they are exempt. */
     static int of(EntityTypeKey<?> key, KryoCodec codec, EntityTable before, List<?> events, EntityTable after) {
         for (Object event : events) {
-            if (event instanceof Happened happened && !(happened.event() instanceof MemoryLimitExempt)) {
+            if (event instanceof EntityEvent.Stashed) {
+                return 1;
+            } else if (event instanceof Happened happened && !(happened.event() instanceof MemoryLimitExempt)) {
                 String id = happened.entityId();
                 int slice = key.sliceOf(id);
                 EntityRecord record = after.find(slice, id);

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoCodec;
@@ -26,7 +27,8 @@ import org.uitto.replicated.internal.machine.StateMachineDefinition;
 public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable>
         implements StateMachineDefinition<EntityCommand<Command>, EntityEvent, EntityTable> {
     final EntityTypeKey<Command> key;
-    final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
+    final Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors;
+    final ActivationSettings<Command> activation;
     final List<Class<?>> hostedClasses;
     final Optional<String> thirdVersionReason;
     final int maxActiveCount;
@@ -35,14 +37,15 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
     private @Nullable EntityStateMachine<Command> standalone;
 
     /**
-     * @param behaviors creates the behavior of an entity from its id
+     * @param behaviors creates the behavior of an entity for its actor
      * @param thirdVersionReason why the entities need protocol version 3; empty if they do not
      * @param maxActiveCount the maximum number of active entities, at least 1
      */
     public EntityHost(
             ActorSystem<?> system,
             EntityTypeKey<Command> key,
-            Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
+            Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors,
+            ActivationSettings<Command> activation,
             List<Class<?>> hostedClasses,
             Optional<String> thirdVersionReason,
             int maxActiveCount,
@@ -50,6 +53,7 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
         this.system = system;
         this.key = key;
         this.behaviors = behaviors;
+        this.activation = activation;
         this.hostedClasses = hostedClasses;
         this.thirdVersionReason = thirdVersionReason;
         this.maxActiveCount = maxActiveCount;
@@ -75,6 +79,11 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
     public boolean inheritsState() {
         SliceRange range = setup.range();
         return range != null && range.number() >= range.groups();
+    }
+
+    /** Creates a behavior that only applies events. Thread-safe. */
+    ReplicatedBehavior<Command, ?, ?> passiveBehavior(String entityId) {
+        return behaviors.apply(new EntityActor<>(system, entityId, null));
     }
 
     private EntityStateMachine<Command> standalone() {

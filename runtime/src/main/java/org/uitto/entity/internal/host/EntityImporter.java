@@ -38,7 +38,7 @@ final class EntityImporter<Command> {
         if (!ImportHandler.isNext(batch, progress)) {
             return effects.reply(batch.replyTo(), progress);
         }
-        EntityInvoker<Command>.Invocation invocation = invoker.start(entities, id, record);
+        EntityInvoker<Command>.Invocation invocation = invoker.startPassive(entities, id);
         if (batch.isLast()) {
             invocation.recomputeTimers();
         }

@@ -1,11 +1,14 @@
 package org.uitto.entity.internal.host;
 
 import java.util.Optional;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.entity.Deletable;
 import org.uitto.entity.ImportedState;
+import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.NumberedEvent;
@@ -19,27 +22,49 @@ import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 public final class EntityInstance<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(EntityInstance.class);
 
-    private final String id;
+    private final EntityActor<Command> actor;
     private final NestedBehaviorAdapter<Command, Object, Object> behavior;
     private final @Nullable NestedBehaviorTimers<Command, Object> timers;
     private final @Nullable Deletable<Object> deletable;
     private final boolean handlesSignals;
+    private final boolean handlesStop;
+
+    /** The term of the leadership that has created it for a command; 0 if it is passive. */
+    long createdInTerm;
 
     /** The last leadership term for which the initial signals were delivered. */
     private long signaledTerm;
 
     @SuppressWarnings("unchecked") // It only receives its own events and states.
-    public EntityInstance(String id, ReplicatedBehavior<Command, ?, ?> own, MutableStateCopier guard) {
-        this.id = id;
+    public EntityInstance(EntityActor<Command> actor, ReplicatedBehavior<Command, ?, ?> own, MutableStateCopier guard) {
+        this.actor = actor;
         this.behavior = new NestedBehaviorAdapter<>((ReplicatedBehavior<Command, Object, Object>) own, guard);
         this.timers = behavior.timers().map(NestedBehaviorTimers::new).orElse(null);
         this.handlesSignals = !behavior.signals().isEmpty();
         this.deletable = own instanceof Deletable ? (Deletable<Object>) own : null;
         behavior.endAt(this::isDeleted);
+        if (actor.isExposed()) {
+            actor.observe(behavior::isApplying);
+        }
+        this.handlesStop =
+                handlesSignals && behavior.signals().stream().anyMatch(type -> type.isInstance(PostStop.instance()));
     }
 
     boolean hasId(String entityId) {
-        return id.equals(entityId);
+        return actor.entityId().equals(entityId);
+    }
+
+    boolean handlesStop() {
+        return handlesStop;
+    }
+
+    EntityActor<Command> actor() {
+        return actor;
+    }
+
+    /** Returns whether the behavior can act on its own, or notice that it is stopped. */
+    boolean needsActivation() {
+        return actor.isExposed() || handlesStop;
     }
 
     public NestedBehaviorAdapter<Command, Object, Object> behavior() {
@@ -88,12 +113,17 @@ public final class EntityInstance<Command> {
         }
     }
 
-    private void sendSignal(Object state, ReplicaSignal signal) {
+    /** Returns whether the behavior has a handler for {@code signal}. */
+    boolean sendSignal(Object state, Signal signal) {
         try {
-            behavior.signal(state, signal);
+            return behavior.signal(state, signal);
         } catch (Throwable e) {
             LOG.error(
-                    "The handler of signal {} failed for entity {}", signal, id, ApplicationExceptionPolicy.contain(e));
+                    "The handler of signal {} failed for entity {}",
+                    signal,
+                    actor.entityId(),
+                    ApplicationExceptionPolicy.contain(e));
+            return true;
         }
     }
 }

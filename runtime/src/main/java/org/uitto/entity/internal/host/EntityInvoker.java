@@ -7,8 +7,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
@@ -24,7 +22,6 @@ import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 
 /** Runs the command handler of one entity, and turns its events and timers into events of the group. */
 final class EntityInvoker<Command> {
-    private static final Logger LOG = LoggerFactory.getLogger(EntityHost.class);
 
     private final EntityTypeKey<Command> key;
     private final EntityEventHandler<Command> events;
@@ -33,10 +30,8 @@ final class EntityInvoker<Command> {
     private final LongSupplier clock;
     private final BooleanSupplier hasThirdVersion;
 
-    /** The term in which this node leads; 0 if it is not the leader. */
-    private long term;
-
-    private boolean hasLoggedStop;
+    /** Null unless this node leads. */
+    private @Nullable ActivationHandler<Command> activations;
 
     EntityInvoker(
             ActorSystem<?> system,
@@ -53,24 +48,30 @@ final class EntityInvoker<Command> {
         this.roundTrips = new EventAndStateRoundTripCheck(system, true, clock);
     }
 
-    void onLeadership(long newTerm) {
-        term = newTerm;
+    void onLeadership(@Nullable ActivationHandler<Command> ofTerm) {
+        activations = ofTerm;
     }
 
     /** Activates an entity for one command. */
-    Invocation start(EntityTable entities, String id, @Nullable EntityRecord record) {
-        return new Invocation(id, events.failures().activate(entities, id, record), groupCount.isPending(entities));
+    Invocation start(EntityTable entities, String id) {
+        return new Invocation(entities, id, activations, groupCount.isPending(entities));
+    }
+
+    /** Loads an entity for a read or an import, which start no activation. */
+    Invocation startPassive(EntityTable entities, String id) {
+        return new Invocation(entities, id, null, groupCount.isPending(entities));
     }
 
     /** Activates an entity for the command of one of its timers, which need not wait for the group count. */
     TimerOwner<Command> startForTimer(EntityTable entities, String id) {
-        EntityRecord record = entities.find(key.sliceOf(id), id);
-        return new Invocation(id, events.failures().activate(entities, id, record), false);
+        return new Invocation(entities, id, activations, false);
     }
 
     /** The handling of one command by one entity. */
     final class Invocation implements NestedBehaviorAdapter.Host<Object, EntityEvent>, TimerOwner<Command> {
+        private final EntityTable entities;
         private final String id;
+        private final @Nullable ActivationHandler<Command> leader;
         private final ActiveEntity<Command> entity;
         private final EntityInstance<Command> instance;
         private final boolean awaitsGroupCount;
@@ -81,9 +82,16 @@ final class EntityInvoker<Command> {
 
         private boolean isChanged;
 
-        private Invocation(String id, ActiveEntity<Command> entity, boolean awaitsGroupCount) {
+        private Invocation(
+                EntityTable entities,
+                String id,
+                @Nullable ActivationHandler<Command> leader,
+                boolean awaitsGroupCount) {
             this.id = id;
-            this.entity = entity;
+            this.entities = entities;
+            this.leader = leader;
+            this.entity = events.failures()
+                    .activate(entities, id, entities.findOwned(key, id), leader == null ? null : leader.activations);
             this.instance = entity.instance();
             this.awaitsGroupCount = awaitsGroupCount;
             this.timesBefore = EntityEventHandler.timesOf(entity.record());
@@ -113,13 +121,27 @@ final class EntityInvoker<Command> {
         @Override
         public Effect<EntityEvent, EntityTable> fire(Command command, long[] newTimes) {
             times = newTimes;
-            return handle(command);
+            return handle(command, ActivationHandler.Source.SELF);
         }
 
-        Effect<EntityEvent, EntityTable> handle(Command command) {
+        /** Returns the action that delivers the initial signals, unless they are delivered now or were before. */
+        Optional<Runnable> initialSignals() {
             instance.behavior().setSequenceNr(lastSequenceNr());
-            return instance.behavior()
-                    .handle(entity.state(), command, this, instance.initialSignals(entity.state(), term));
+            return instance.initialSignals(entity.state(), leader == null ? 0 : leader.activations.term());
+        }
+
+        Effect<EntityEvent, EntityTable> handle(Command command, ActivationHandler.Source source) {
+            Optional<Runnable> signals = initialSignals();
+            if (leader == null) {
+                return instance.behavior().handle(entity.state(), command, this, signals);
+            }
+            instance.actor().onMessage(command);
+            return leader.complete(
+                    entities,
+                    instance,
+                    command,
+                    source,
+                    instance.behavior().handle(entity.state(), command, this, signals));
         }
 
         @Override
@@ -169,16 +191,6 @@ final class EntityInvoker<Command> {
             }
             long[] next = timers.after(entity.state(), times, after, clock.getAsLong());
             return Arrays.equals(next, timesBefore) ? Optional.empty() : Optional.of(EntityRecord.timersSet(id, next));
-        }
-
-        @Override
-        public void stop() {
-            if (!hasLoggedStop) {
-                hasLoggedStop = true;
-                LOG.info(
-                        "Ignoring the stop() effect of an entity of {}: idle entities are passivated automatically",
-                        key.group());
-            }
         }
     }
 }

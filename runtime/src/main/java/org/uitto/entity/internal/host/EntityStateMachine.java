@@ -19,6 +19,7 @@ import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Deleted;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.StartEntity;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -32,9 +33,11 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.machine.Barriers;
 import org.uitto.replicated.internal.machine.CodeChecksum;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Lifecycle;
+import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateInspector;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -61,6 +64,11 @@ final class EntityStateMachine<Command>
     private final EntityImporter<Command> importer;
     private final SplitHandler splits;
     private final CodeChecksum code;
+    private final ActiveEntityCache<Command> active;
+
+    // Null unless this node leads.
+    private @Nullable Mailboxes<EntityCommand<Command>> mailboxes;
+    private @Nullable ActivationHandler<Command> leader;
 
     /** The split state that was last passed to the handovers. */
     private @Nullable SplitState passedOn;
@@ -74,7 +82,8 @@ final class EntityStateMachine<Command>
         this.effects = definition.Effect();
         MutableStateCopier guard = MutableStateCopier.ofEntities(codec);
         guard.reportTo(context.changes());
-        var active = new ActiveEntityCache<>(key, definition.behaviors, codec, guard, definition.maxActiveCount);
+        this.active = new ActiveEntityCache<>(
+                context.system(), key, definition.behaviors, codec, guard, definition.maxActiveCount);
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
         this.events = new EntityEventHandler<>(key, codec, active);
         this.groupCount = new GroupCount(setup, effects);
@@ -112,16 +121,40 @@ final class EntityStateMachine<Command>
                     + ". Its group has an earlier version, so nothing was persisted."
                     + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
         }
-        return effect;
+        // The next command may start an activation, which must not act on an uncommitted deletion or import.
+        boolean replacesState = !(command instanceof ShardingEnvelope
+                        || command instanceof Ring
+                        || command instanceof ActivationCommand)
+                && !Inside.events(effect).isEmpty()
+                && addressing().addresseeOf(command) != null;
+        return replacesState && !Barriers.isIn(effect) ? Barriers.add(effect, after -> {}) : effect;
+    }
+
+    @Override
+    public Effect<EntityEvent, EntityTable> read(EntityTable entities, EntityCommand<Command> command) {
+        return command instanceof ShardingEnvelope<Command> envelope
+                ? invoker.startPassive(entities, counted(envelope))
+                        .handle(envelope.message(), ActivationHandler.Source.CLIENT)
+                : dispatch(entities, command);
+    }
+
+    /** Counts a command for automatic splits, and returns its entity id. */
+    private String counted(ShardingEnvelope<Command> envelope) {
+        if (setup.usage() != null) {
+            setup.usage().onCommand(key.sliceOf(envelope.entityId()));
+        }
+        return envelope.entityId();
     }
 
     private Effect<EntityEvent, EntityTable> dispatch(EntityTable entities, EntityCommand<Command> command) {
         if (command instanceof ShardingEnvelope<Command> envelope) {
-            String id = envelope.entityId();
-            if (setup.usage() != null) {
-                setup.usage().onCommand(key.sliceOf(id));
+            if (envelope.message() instanceof StartEntity) {
+                return leader == null ? effects.none() : leader.start(entities, counted(envelope));
             }
-            return invoker.start(entities, id, entities.findOwned(key, id)).handle(envelope.message());
+            return invoker.start(entities, counted(envelope))
+                    .handle(envelope.message(), ActivationHandler.Source.CLIENT);
+        } else if (command instanceof ActivationCommand<Command> own) {
+            return Objects.requireNonNull(leader).handle(entities, own);
         } else if (command instanceof Ring<Command> fired) {
             return fired.entityId().equals(GroupCount.TIMER_ID)
                     ? groupCount.onTimer(entities)
@@ -210,22 +243,43 @@ final class EntityStateMachine<Command>
     @Override
     public void signal(EntityTable entities, ReplicaSignal signal) {
         if (signal instanceof ReplicaSignal.LeadershipGained gained) {
-            onLeadership(gained.term());
+            var activations =
+                    new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
+            onLeadership(new ActivationHandler<>(activations, definition, context, invoker));
+            activations.resume(entities);
         } else if (signal instanceof ReplicaSignal.LeadershipLost) {
-            onLeadership(0);
+            onStopped(entities);
+            mailboxes = null;
+            onLeadership(null);
         } else {
             if (signal instanceof ReplicaSignal.Applied
                     && context.isStateTrusted().getAsBoolean()) {
                 passOn(entities);
             }
             groupCount.onCommitted(entities);
+            if (leader != null) {
+                leader.activations.onCommitted(entities);
+            }
         }
     }
 
-    private void onLeadership(long term) {
-        invoker.onLeadership(term);
+    @Override
+    public void onLeading(Mailboxes<EntityCommand<Command>> ofTerm) {
+        mailboxes = ofTerm;
+    }
+
+    @Override
+    public void onStopped(EntityTable entities) {
+        if (leader != null) {
+            leader.activations.end(entities);
+        }
+    }
+
+    private void onLeadership(@Nullable ActivationHandler<Command> next) {
+        leader = next;
+        invoker.onLeadership(next);
         timers.onLeadershipChanged();
-        setup.onLeadership().accept(term > 0);
+        setup.onLeadership().accept(next != null);
     }
 
     /** Offers the committed state to the splits of this node. */

@@ -108,7 +108,8 @@ public final class SplitHandler {
                     + " Restore all groups of the entity type from one backup.");
         }
         EntityTable handover = entities.splitState().handover();
-        boolean isHeld = handover != null && handover.find(slice, id) != null;
+        boolean isHeld = handover != null
+                && (handover.find(slice, id) != null || !handover.mailboxOf(id).isEmpty());
         return effects.persist(isHeld ? new EntityEvent.HandoverErased(id) : new EntityEvent.Erased(id))
                 .thenReply(erase.replyTo(), after -> true);
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Split;
 import org.uitto.kryo.ClassShapes;
@@ -28,7 +29,7 @@ import org.uitto.replicated.NumberedEvent;
  * import offsets} come last.
  *
  * <p>The state of a group that is involved in a split starts with {@link #SPLIT_MARKER} and its {@linkplain #writeSplit
- * own header}.
+ * own header}. If entities have {@linkplain #writeMailboxes mailboxes}, these precede everything else.
  */
 public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
     // The Kryo ids that are also read without Kryo.
@@ -43,6 +44,8 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
     /** Not a valid slice, so that a version without splits reports an error. */
     private static final int SPLIT_MARKER = EntityTypeKey.SLICES + 1;
 
+    private static final int MAILBOXES_MARKER = EntityTypeKey.SLICES + 4;
+
     private final KryoLimits limits;
     private final SplitSerializer splits;
 
@@ -53,6 +56,9 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
 
     @Override
     public void write(Kryo kryo, Output output, EntityTable entities) {
+        if (!entities.mailboxes().isEmpty()) {
+            writeMailboxes(output, entities.mailboxes());
+        }
         SliceRange range = entities.range();
         if (range != null && !(range.isInitial() && entities.splitState().equals(SplitState.NONE))) {
             writeSplit(kryo, output, entities, range);
@@ -75,6 +81,40 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
         if (isImported) {
             writeImports(output, entities.imports(), first, end);
         }
+    }
+
+    /**
+     * Writes the marker and the number of mailboxes (varints). Each has its entity id, whether that is remembered (1 byte), the
+     * size of its stash (varint), and the number (varint) and value of each command.
+     */
+    private void writeMailboxes(Output output, Map<String, DurableMailbox> mailboxes) {
+        List<ClassShapes> schemas = new ArrayList<>();
+        output.writeVarInt(MAILBOXES_MARKER, true);
+        output.writeVarInt(mailboxes.size(), true);
+        mailboxes.forEach((id, mailbox) -> {
+            output.writeString(id);
+            output.writeBoolean(mailbox.isRemembered());
+            output.writeVarInt(mailbox.stash().size(), true);
+            mailbox.commands().forEach((number, command) -> {
+                output.writeVarLong(number, true);
+                command.write(output, schemas);
+            });
+        });
+    }
+
+    /** Returns the events that fill the mailboxes. */
+    private static List<EntityEvent> readMailboxes(Kryo kryo, Input input) {
+        List<ClassShapes> schemas = new ArrayList<>();
+        List<EntityEvent> events = new ArrayList<>();
+        for (int left = input.readVarInt(true); left > 0; left--) {
+            String id = input.readString();
+            events.add(new EntityEvent.Remembered(id, input.readBoolean()));
+            for (int stashed = input.readVarInt(true); stashed > 0; stashed--) {
+                events.add(
+                        new EntityEvent.Stashed(id, input.readVarLong(true), StoredValue.read(kryo, input, schemas)));
+            }
+        }
+        return events;
     }
 
     private void writeRecords(Kryo kryo, Output output, EntityTable entities, int first, int end) {
@@ -140,9 +180,31 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
 
     @Override
     public EntityTable read(Kryo kryo, Input input, Class<? extends EntityTable> type) {
+        return readGroup(kryo, input, false);
+    }
+
+    private EntityTable readGroup(Kryo kryo, Input input, boolean isHandover) {
         int first = input.readVarInt(true);
+        if (first != MAILBOXES_MARKER) {
+            return readEntities(kryo, input, first, isHandover);
+        }
+        List<EntityEvent> mailboxes = readMailboxes(kryo, input);
+        EntityTable entities = readEntities(kryo, input, input.readVarInt(true), isHandover);
+        for (EntityEvent event : mailboxes) {
+            entities = entities.withMailboxAfter(event);
+        }
+        return entities;
+    }
+
+    private static KryoException corruptHandover() {
+        return new KryoException("Cannot deserialize the stored entities: the handover of a split is corrupt.");
+    }
+
+    private EntityTable readEntities(Kryo kryo, Input input, int first, boolean isHandover) {
         if (first == SPLIT_MARKER) {
-            return readSplit(kryo, input, true);
+            return readSplit(kryo, input, !isHandover);
+        } else if (isHandover) {
+            throw corruptHandover();
         }
         boolean isImported = first == EntityTypeKey.SLICES;
         SliceRange range = readRange(input, isImported ? input.readVarInt(true) : first);
@@ -166,11 +228,11 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
         }
         EntityTable entities = readImports(input, readRecords(kryo, input, range), range);
         boolean hasHandover = input.readBoolean();
-        if (hasHandover && (!mayHaveHandover || input.readVarInt(true) != SPLIT_MARKER)) {
-            throw new KryoException("Cannot deserialize the stored entities: the handover of a split is corrupt.");
+        if (hasHandover && !mayHaveHandover) {
+            throw corruptHandover();
         }
         return entities.withSplitState(
-                new SplitState(List.copyOf(all), hasHandover ? readSplit(kryo, input, false) : null));
+                new SplitState(List.copyOf(all), hasHandover ? readGroup(kryo, input, true) : null));
     }
 
     private EntityTable readRecords(Kryo kryo, Input input, @Nullable SliceRange range) {

@@ -10,13 +10,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.Entities;
+import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import scala.collection.immutable.TreeMap;
 import scala.collection.immutable.TreeSet;
 import scala.collection.immutable.TreeSet$;
+import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.StreamConverters;
 import scala.math.Ordering$;
 
@@ -30,6 +33,7 @@ public final class EntityTable extends Entities {
             emptySet(),
             emptySet(),
             EntityMap.empty(IdTrie.empty()),
+            EntityTable.<String, DurableMailbox>emptyMap(),
             null,
             null,
             SplitState.NONE);
@@ -48,6 +52,9 @@ public final class EntityTable extends Entities {
     /** The import offset of each imported entity, including those that were deleted since. */
     private final EntityMap<ImportOffset> imports;
 
+    /** Those that are not empty, by entity id. An entity can have one before its first event. */
+    private final TreeMap<String, DurableMailbox> mailboxes;
+
     /** The codec of the entities that were read from a snapshot. */
     private final @Nullable KryoCodec codec;
 
@@ -61,6 +68,7 @@ public final class EntityTable extends Entities {
             TreeSet<EntityTimerDeadline> timers,
             TreeSet<String> failedIds,
             EntityMap<ImportOffset> imports,
+            TreeMap<String, DurableMailbox> mailboxes,
             @Nullable KryoCodec codec,
             @Nullable SliceRange range,
             SplitState splitState) {
@@ -69,6 +77,7 @@ public final class EntityTable extends Entities {
         this.timers = timers;
         this.failedIds = failedIds;
         this.imports = imports;
+        this.mailboxes = mailboxes;
         this.codec = codec;
         this.range = range;
         this.splitState = splitState;
@@ -78,6 +87,10 @@ public final class EntityTable extends Entities {
         return TreeSet$.MODULE$.empty(Ordering$.MODULE$.comparatorToOrdering(Comparator.<T>naturalOrder()));
     }
 
+    static <K extends Comparable<K>, V> TreeMap<K, V> emptyMap() {
+        return new TreeMap<>(EntityTable.<K>emptySet().ordering());
+    }
+
     /**
      * Returns an empty state that uses {@code codec} to compare entities for equality.
      *
@@ -85,12 +98,13 @@ public final class EntityTable extends Entities {
      *     slices
      */
     public static EntityTable none(KryoCodec codec, @Nullable SliceRange range) {
-        return new EntityTable(NONE.records, NONE.timers, NONE.failedIds, NONE.imports, codec, range, SplitState.NONE);
+        return new EntityTable(
+                NONE.records, NONE.timers, NONE.failedIds, NONE.imports, NONE.mailboxes, codec, range, SplitState.NONE);
     }
 
     /** Returns a copy with the given slice range. */
     public EntityTable withRange(SliceRange newRange) {
-        return new EntityTable(records, timers, failedIds, imports, codec, newRange, splitState);
+        return new EntityTable(records, timers, failedIds, imports, mailboxes, codec, newRange, splitState);
     }
 
     /** Returns the slices that this group hosts; null until an event has determined them. */
@@ -108,7 +122,7 @@ public final class EntityTable extends Entities {
     }
 
     public EntityTable withSplitState(SplitState next) {
-        return new EntityTable(records, timers, failedIds, imports, codec, range, next);
+        return new EntityTable(records, timers, failedIds, imports, mailboxes, codec, range, next);
     }
 
     /** Returns the layout of the type. Complete only in its first group. */
@@ -123,6 +137,7 @@ public final class EntityTable extends Entities {
                 timers.filter(timer -> part.contains(key.sliceOf(timer.entityId()))),
                 failedIds.filter(id -> part.contains(key.sliceOf(id))),
                 imports.only(part),
+                mailboxes.filter(entry -> part.contains(key.sliceOf(entry._1()))),
                 codec,
                 part,
                 SplitState.NONE);
@@ -165,7 +180,14 @@ public final class EntityTable extends Entities {
                 ? failedIds.incl(entityId)
                 : before instanceof FailedEntityRecord ? failedIds.excl(entityId) : failedIds;
         return new EntityTable(
-                newRecords, timers(entityId, before, after), failed, imports, codec, rangeOrAll(), splitState);
+                newRecords,
+                timers(entityId, before, after),
+                failed,
+                imports,
+                mailboxes,
+                codec,
+                rangeOrAll(),
+                splitState);
     }
 
     public int failedCount() {
@@ -201,13 +223,39 @@ public final class EntityTable extends Entities {
         }
         EntityMap<ImportOffset> changed =
                 offset == null ? imports.without(slice, entityId) : imports.with(slice, entityId, offset, isNew);
-        return new EntityTable(records, timers, failedIds, changed, codec, rangeOrAll(), splitState);
+        return new EntityTable(records, timers, failedIds, changed, mailboxes, codec, rangeOrAll(), splitState);
     }
 
     /** Returns a copy in which the entity's import, if any, is closed, because it has persisted an event of its own. */
     public EntityTable withOwnEvent(int slice, String entityId) {
         ImportOffset offset = imports.find(slice, entityId);
         return offset == null || offset.isClosed() ? this : withImport(slice, entityId, offset.closed());
+    }
+
+    public DurableMailbox mailboxOf(String entityId) {
+        return mailboxes.contains(entityId) ? mailboxes.apply(entityId) : DurableMailbox.EMPTY;
+    }
+
+    /** Returns the mailboxes that are not empty, sorted by entity id. */
+    public Map<String, DurableMailbox> mailboxes() {
+        return CollectionConverters.asJava(mailboxes);
+    }
+
+    /** Returns a copy in which {@code event} is applied to the mailbox of its entity. */
+    public EntityTable withMailboxAfter(EntityEvent event) {
+        String id = event.entityId();
+        DurableMailbox after = mailboxOf(id).after(event);
+        return after.isEmpty()
+                ? new EntityTable(records, timers, failedIds, imports, mailboxes.removed(id), codec, range, splitState)
+                : new EntityTable(
+                        records,
+                        timers,
+                        failedIds,
+                        imports,
+                        mailboxes.updated(id, after),
+                        codec,
+                        rangeOrAll(),
+                        splitState);
     }
 
     /** Returns the next {@code limit} timers, the earliest first. */
@@ -267,6 +315,7 @@ public final class EntityTable extends Entities {
                 && Objects.equals(range, entities.range)
                 && splitState.equals(entities.splitState)
                 && timers.equals(entities.timers)
+                && mailboxes.equals(entities.mailboxes)
                 && imports.isEquivalent(entities.imports, ImportOffset::equals)
                 && records.isEquivalent(entities.records, codec == null ? entities::isSame : this::isSame);
     }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -14,7 +15,6 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
-import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
@@ -51,9 +51,6 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
          * Returns an additional host event to persist after the events that lead to {@code after}, if one is needed.
          */
         Optional<WholeEvent> additionalEvent(State after);
-
-        /** Runs instead of stopping the replica when an effect requests a stop. */
-        void stop();
     }
 
     private final State emptyState;
@@ -62,6 +59,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     private final @Nullable SignalHandler<State> signalHandler;
     private final @Nullable StoredFormAdapter<Event, State> storedForm;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
+    private boolean isApplying;
 
     /** Wraps {@code behavior}, which must not be used elsewhere. */
     public NestedBehaviorAdapter(ReplicatedBehavior<Command, Event, State> behavior) {
@@ -154,6 +152,16 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         return after;
     }
 
+    /** Returns whether its event handler is running. */
+    public boolean isApplying() {
+        return isApplying;
+    }
+
+    /** See {@link PersistentBehavior#stashCapacity()}. */
+    public Optional<Integer> stashCapacity() {
+        return storedForm == null ? Optional.empty() : storedForm.stashCapacity();
+    }
+
     /** Returns its timers; empty if the behavior never has any. */
     public Optional<Function<State, Timers<Command>>> timers() {
         return behavior.hasTimers() ? Optional.of(behavior::timers) : Optional.empty();
@@ -164,15 +172,13 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         return signalHandler == null ? List.of() : Inside.signals(signalHandler);
     }
 
-    /** Delivers a signal with the committed {@code state}. */
-    public void signal(State state, ReplicaSignal signal) {
-        if (signalHandler != null) {
-            Inside.signal(signalHandler, state, signal);
-        }
+    /** Delivers a signal with the committed {@code state}, and returns whether the behavior has a handler for it. */
+    public boolean signal(State state, Signal signal) {
+        return signalHandler != null && Inside.offer(signalHandler, state, signal);
     }
 
     /**
-     * Handles {@code command}. Its side effects get the hosted behavior's state, not the host's.
+     * Handles {@code command}. Its side effects get the hosted behavior's state, not the host's. The host carries out those that stop it or use its stash.
      *
      * @param first runs before the other side effects, once everything that the handler saw is committed
      */
@@ -190,7 +196,12 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         for (Event event : own) {
             State before = host.isFinal(after) ? emptyState : after;
             NumberedEvent stored = toStored(event, ++sequenceNr, host.defaultPersistenceId());
-            after = apply(before, stored);
+            isApplying = true;
+            try {
+                after = apply(before, stored);
+            } finally {
+                isApplying = false;
+            }
             events.add(host.wrap(stored, before, after));
         }
         host.additionalEvent(after).ifPresent(events::add);
@@ -198,13 +209,13 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         List<PostCommitSideEffect<W>> steps = new ArrayList<>(ownSteps.size() + 1);
         first.ifPresent(run -> steps.add(new PostCommitSideEffect.Run<>(hostState -> run.run(), true)));
         for (PostCommitSideEffect<State> step : ownSteps) {
-            steps.add(wrap(step, after, sequenceNr, host));
+            steps.add(wrap(step, after, sequenceNr));
         }
         return Inside.effect(events, steps);
     }
 
-    private <W> PostCommitSideEffect<W> wrap(
-            PostCommitSideEffect<State> step, State after, long sequenceNr, Host<?, ?> host) {
+    @SuppressWarnings("unchecked") // The other steps do not use the state.
+    private <W> PostCommitSideEffect<W> wrap(PostCommitSideEffect<State> step, State after, long sequenceNr) {
         if (step instanceof PostCommitSideEffect.Run<State> run) {
             return new PostCommitSideEffect.Run<>(hostState -> {
                 setSequenceNr(sequenceNr);
@@ -215,10 +226,8 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
                 setSequenceNr(sequenceNr);
                 return reply.message().apply(after);
             });
-        } else if (step instanceof PostCommitSideEffect.Unhandled<State> unhandled) {
-            return new PostCommitSideEffect.Unhandled<>(unhandled.reason());
         }
-        return new PostCommitSideEffect.Run<>(hostState -> host.stop(), true);
+        return (PostCommitSideEffect<W>) step;
     }
 
     /**

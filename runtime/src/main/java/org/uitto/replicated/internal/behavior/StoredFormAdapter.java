@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.behavior;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.typed.EventAdapter;
@@ -34,6 +35,10 @@ final class StoredFormAdapter<Event, State> {
 
     private boolean adaptsEvents() {
         return !(events instanceof NoOpEventAdapter);
+    }
+
+    Optional<Integer> stashCapacity() {
+        return behavior.stashCapacity();
     }
 
     void setSequenceNr(long sequenceNr) {

@@ -10,6 +10,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.MemoryLimitAware;
+import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -19,6 +20,7 @@ import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.memory.GrowthCheck;
 
 /** The state machine of a single replicated actor. */
@@ -47,6 +49,7 @@ final class ActorStateMachine<Command, Event, State>
     private final EventAndStateRoundTripCheck roundTrips;
     private final GrowthCheck growth;
     private final CodeChecksum code;
+    private final boolean isWrittenForPekko;
 
     private ActorStateMachine(ReplicatedBehavior<Command, Event, State> own, StateMachineContext context) {
         if (own instanceof ProtocolVersionAware aware) {
@@ -56,6 +59,7 @@ final class ActorStateMachine<Command, Event, State>
             aware.useMemoryLimit(context.isMemoryFull());
         }
         this.system = context.system();
+        this.isWrittenForPekko = own instanceof PersistentBehavior;
         this.guard = context.changes() == null ? MutableStateCopier.sampling(system) : MutableStateCopier.exact(system);
         guard.reportTo(context.changes());
         this.behavior = DefensiveCopyBehavior.of(own, guard);
@@ -81,6 +85,20 @@ final class ActorStateMachine<Command, Event, State>
 
     @Override
     public Effect<Event, State> handle(State state, Command command) {
+        Effect<Event, State> effect = read(state, command);
+        for (PostCommitSideEffect<State> step : Inside.steps(effect)) {
+            if (step instanceof PostCommitSideEffect.Stash || step instanceof PostCommitSideEffect.UnstashAll) {
+                throw new IllegalStateException(
+                        "A single replicated actor has no stash. Start it with ClusterSharding.init, as an entity with a fixed id.");
+            }
+        }
+        return isWrittenForPekko && Barriers.actsAfterCommit(effect, command)
+                ? Barriers.add(effect, after -> {})
+                : effect;
+    }
+
+    @Override
+    public Effect<Event, State> read(State state, Command command) {
         return commandHandler.apply(state, command);
     }
 

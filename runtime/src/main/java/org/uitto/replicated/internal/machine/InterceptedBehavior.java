@@ -89,6 +89,11 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         }
 
         @Override
+        public Effect<Event, State> read(State state, Command command) {
+            return interceptor.command(state, command, machine::read);
+        }
+
+        @Override
         public State speculate(State state, Event event) {
             return interceptor.event(state, event, machine::speculate);
         }

@@ -7,10 +7,16 @@ import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.Timers;
 
-/** The reactions of a {@link StateMachine} to its replica and to time. They change no state, except through the commands of timers. */
+/** The reactions of a {@link StateMachine} to its replica and to time. They change no state, except through commands. */
 public interface Lifecycle<Command, State> {
     /** Delivers a signal with the committed state. */
     void signal(State state, ReplicaSignal signal);
+
+    /** Passes the mailboxes of a new leadership, before that is signaled. */
+    default void onLeading(Mailboxes<Command> mailboxes) {}
+
+    /** Called when a replica that was the leader has terminated. */
+    default void onStopped(State state) {}
 
     /** Returns the timers that the leader runs in {@code state}. */
     Timers<Command> timers(State state);

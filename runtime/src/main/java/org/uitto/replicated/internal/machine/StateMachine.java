@@ -24,8 +24,11 @@ public interface StateMachine<Command, Event, State> {
      */
     Optional<CompletionStage<?>> load();
 
-    /** Decides the effect of a command or a read, without running it. An exception rejects the command. */
+    /** Decides the effect of a command on the leader, without running it. An exception rejects the command. */
     Effect<Event, State> handle(State state, Command command);
+
+    /** Like {@link #handle}, on any replica. Only the reply of the effect is used. */
+    Effect<Event, State> read(State state, Command command);
 
     /** Returns the state after an event that is not in the log yet. An exception rejects its command. */
     State speculate(State state, Event event);

@@ -34,6 +34,10 @@ public record StateMachineContext(
         return protocolVersion.getAsInt() >= ProtocolVersion.THIRD;
     }
 
+    public boolean hasFourthVersion() {
+        return protocolVersion.getAsInt() >= ProtocolVersion.FOURTH;
+    }
+
     StateMachineContext reportingTo(MutableStateCopier.@Nullable Listener listener) {
         return new StateMachineContext(system, clock, protocolVersion, isMemoryFull, isStateTrusted, listener);
     }

@@ -256,6 +256,9 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      */
     record MemoryReport(String node, Optional<String> limit, boolean isCritical) implements ReplicaInput {}
 
+    /** A task of the state machine, for the thread of the replica. Local only. */
+    record RunTask(Runnable task) implements ReplicaInput {}
+
     /** A timer of the behavior has fired. The replica sends it to itself. */
     record TimerFired(Object key) implements OfOnePhase {}
 

@@ -3,16 +3,20 @@ package org.uitto.replicated.internal.proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -28,7 +32,7 @@ import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 /**
  * The pending commands of one proxy: those waiting to be sent, and those in flight. Numbers them within a session
  * (thesis §6.3). After a leader change, commands without a reply are retried under the same sequence number, so that
- * each takes effect once and gets its original reply. Results are passed on in the order of the commands. Not thread-safe.
+ * each takes effect once and gets its original reply. Results are passed on in the order of the commands, for each entity. Not thread-safe.
  */
 final class CommandQueue {
     /** The number of waiting commands at which a batch is sent without further delay. */
@@ -36,6 +40,9 @@ final class CommandQueue {
 
     /** The batch size while side effects wait for this proxy. A long queue of them on the leader would outlast retries and transfers. */
     private static final int ACKNOWLEDGED_BATCH_SIZE = 64;
+
+    /** The number of batches in flight while commands of some of them wait in the mailboxes of their entities. */
+    private static final int MAX_BATCHES_WITH_BACKLOG = 64;
 
     private record EarlyResult(PendingCommand command, CommandResult result) {}
 
@@ -62,6 +69,11 @@ final class CommandQueue {
 
     private long latestTerm;
     private boolean wasLeaderUnready;
+
+    /** Whether an entity has answered since the last batch was sent, while commands of its batch or an earlier one still wait. */
+    private boolean hasBacklog;
+
+    private @Nullable PendingCommand lastAnswered;
     private long nextNumber = 1;
     private long nextAttempt = 1;
     private long termOfLatestLeader;
@@ -131,7 +143,9 @@ final class CommandQueue {
     boolean canSend() {
         return !waiting.isEmpty()
                 && !throttle.isWaiting()
-                && (sent.size() < settings.maxBatchesInFlight() || isRetryAwaited());
+                && (sent.size() < settings.maxBatchesInFlight()
+                        || isRetryAwaited()
+                        || (hasBacklog && sent.size() < MAX_BATCHES_WITH_BACKLOG));
     }
 
     /** Returns whether the next command is a retry that all batches in flight are queued behind on the leader. */
@@ -185,6 +199,7 @@ final class CommandQueue {
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 batch.whenComplete(throttle.onSent(commands.size() == 1 && sent.isEmpty()));
                 sent.add(batch);
+                hasBacklog = false;
                 BatchHeader header = new BatchHeader(
                         inSession,
                         term,
@@ -243,6 +258,7 @@ final class CommandQueue {
         if (command == null) {
             return false;
         }
+        lastAnswered = command;
         boolean isFinal = !(result instanceof Failed failed) || failed.failure() == ProxyInput.Failure.REJECTED;
         if (isFinal && (!failedAttempts.isEmpty() || result.number() > firstUnanswered())) {
             early.put(result.number(), new EarlyResult(command, result));
@@ -265,7 +281,41 @@ final class CommandQueue {
             EarlyResult first = early.pollFirstEntry().getValue();
             onResult.accept(first.command(), first.result());
         }
+        if (lastAnswered != null && entityOf(lastAnswered).isPresent()) {
+            long number = lastAnswered.number();
+            hasBacklog = sent.stream().anyMatch(batch -> !batch.isComplete() && batch.firstNumber() <= number);
+            if (!early.isEmpty()) {
+                releaseResultsOfOtherEntities(onResult);
+            }
+        }
+        lastAnswered = null;
         removeCompleted();
+    }
+
+    /** Passes on the successful results that only commands for other entities delay. */
+    private void releaseResultsOfOtherEntities(BiConsumer<PendingCommand, CommandResult> onResult) {
+        List<PendingCommand> numbered = new ArrayList<>(
+                waiting.stream().takeWhile(PendingCommand::hasNumber).toList());
+        sent.forEach(batch -> batch.addPendingTo(numbered));
+        early.values().forEach(each -> numbered.add(each.command()));
+        numbered.sort(Comparator.comparingLong(PendingCommand::number));
+        Set<String> delayed = new HashSet<>();
+        for (PendingCommand command : numbered) {
+            Optional<String> entity = entityOf(command);
+            EarlyResult known = early.get(command.number());
+            if (entity.isEmpty() || early.isEmpty()) {
+                return;
+            } else if (known == null || known.result() instanceof Failed || delayed.contains(entity.get())) {
+                delayed.add(entity.get());
+            } else {
+                early.remove(command.number());
+                onResult.accept(command, known.result());
+            }
+        }
+    }
+
+    private static Optional<String> entityOf(PendingCommand command) {
+        return command.command() instanceof Envelope envelope ? envelope.independentPart() : Optional.empty();
     }
 
     /** Removes and returns the command of {@code result}. A committed result also counts for the next command to be retried. */

@@ -66,6 +66,10 @@ final class SentBatch {
         return attempt;
     }
 
+    long firstNumber() {
+        return firstNumber;
+    }
+
     long term() {
         return term;
     }

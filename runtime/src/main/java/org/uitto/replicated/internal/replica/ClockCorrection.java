@@ -57,12 +57,11 @@ final class ClockCorrection<Command, State> {
         Iterator<Command> commands = remaining;
         if (commands == null) {
             return; // An earlier leadership has scheduled this step.
-        } else if (held) {
+        } else if (held || leadership.isFull()) {
             continueLater();
         } else if (commands.hasNext()) {
-            for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext() && !leadership.isFull(); i++) {
-                leadership.handleInternal(
-                        commands.next(), replica.actor.getSystem().ignoreRef());
+            for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext(); i++) {
+                leadership.mailboxes().add(commands.next());
             }
             continueLater();
         } else {

@@ -42,9 +42,9 @@ final class CommandBatchHandler<Command, Event, State> {
     void handleReady(LeaderTermState<Command, Event, State> leadership, LeaderSession session) {
         codec.beginBatch();
         try {
-            for (var ready = session.pollReady(leadership.isFull());
+            for (var ready = session.pollReady(leadership.isOverloaded());
                     ready != null;
-                    ready = session.pollReady(leadership.isFull())) {
+                    ready = session.pollReady(leadership.isOverloaded())) {
                 handle(leadership, session, ready.getValue(), ready.getKey());
             }
         } finally {

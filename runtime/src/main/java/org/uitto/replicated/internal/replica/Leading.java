@@ -83,6 +83,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         Leading<Command, Event, State> leading = new Leading<>(replica, term, speculative);
         replica.leader.onLeaderChanged(term, Optional.of(replica.setup.self()));
         replica.updateLineage();
+        replica.machine.lifecycle().onLeading(leading.leadership.mailboxes());
         replica.signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         replica.comparison.leadershipGained(term);
         replica.repair.onLeadershipChanged(true);
@@ -124,6 +125,13 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         return stepDown().stop();
     }
 
+    /** The timers of entities must end even if the replica is stopped from outside. */
+    @Override
+    void onPostStop() {
+        replica.machine.lifecycle().onStopped(replica.applied.state());
+        super.onPostStop();
+    }
+
     @Override
     ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
         return super.ownCases(cases.onMessage(CommandBatch.class, handling(this::onCommands)))
@@ -139,10 +147,14 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                     return runReadyEffects();
                 })
                 .onMessage(ReplicaInput.FreeIdleSessions.class, handling(leadership::freeIdleSessions))
+                .onMessage(ReplicaInput.RunTask.class, handling(message -> {
+                    message.task().run();
+                    resumeCommands();
+                }))
                 .onMessage(TimerFired.class, handling(this::onTimerFired))
                 .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(tick -> {
                     clockCorrection.step(holdsTimers());
-                    flush();
+                    resumeCommands();
                 }));
     }
 
@@ -166,11 +178,24 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         }
     }
 
+    /** Handles the commands that have waited: in mailboxes, in their sessions, and here. */
     private void resumeCommands() {
-        if (!held.isEmpty() && !holdsCommands()) {
+        if (holdsCommands()) {
+            return;
+        }
+        handleQueued();
+        leadership.takeBlockedSessions().forEach(this::handleReady);
+        flush();
+        if (!held.isEmpty()) {
             List<CommandBatch> waited = List.copyOf(held);
             held.clear();
             waited.forEach(this::onCommands);
+        }
+    }
+
+    private void handleQueued() {
+        if (!holdsTimers()) {
+            leadership.handleQueued();
         }
     }
 
@@ -185,7 +210,9 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
 
     private void handleReady(@Nullable LeaderSession session) {
         if (session != null) {
+            handleQueued(); // The session may have acknowledged what an earlier command waits for.
             batches.handleReady(leadership, session);
+            handleQueued();
             flush();
             session.requestAcknowledgement(replica.replies);
         }
@@ -202,11 +229,8 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
             return;
         }
         clockCorrection.check();
-        replica.timers
-                .fire(timer.key(), leadership.speculativeState())
-                .ifPresent(command -> leadership.handleInternal(
-                        command, getContext().getSystem().ignoreRef()));
-        flush();
+        replica.timers.fire(timer.key(), leadership.speculativeState()).ifPresent(leadership.mailboxes()::add);
+        resumeCommands();
     }
 
     /** Sends Raft the proposals and the confirmation that the handled commands need, and the proxies their results. */

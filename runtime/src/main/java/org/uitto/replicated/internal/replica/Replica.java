@@ -128,12 +128,12 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 .onMessage(Comparison.class, handling(this::onComparison))
                 .onMessage(ChunkingEnabled.class, handling(agreed -> onChunkingEnabled()))
                 .onMessage(ReplicaInput.CheckMemory.class, handling(check -> onCheckMemory()))
+                .onMessage(
+                        ReplicaInput.RunTask.class,
+                        handling(message -> message.task().run()))
                 .onMessage(ReplicaInput.OfOnePhase.class, late -> this) // Its phase has ended.
                 .onMessage(StopReplica.class, stop -> stop())
-                .onSignal(PostStop.class, handling(stopped -> {
-                    replica.snapshots.stop();
-                    replica.memory.stop();
-                }))
+                .onSignal(PostStop.class, handling(stopped -> onPostStop()))
                 .build();
     }
 
@@ -196,6 +196,11 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
 
     Behavior<ReplicaInput> stop() {
         return Behaviors.stopped();
+    }
+
+    void onPostStop() {
+        replica.snapshots.stop();
+        replica.memory.stop();
     }
 
     /** Enters the last phase. */

@@ -1,7 +1,8 @@
 package org.uitto.replicated.internal.session;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +34,7 @@ public final class Deduplicator {
     private final ReplyBatcher replies;
     private final Supplier<Set<CommandKey>> unanswered;
     private final BooleanSupplier isRetryOfGapSafe;
-    private final Map<Long, LeaderSession> senders = new HashMap<>();
+    private final Map<Long, LeaderSession> senders = new LinkedHashMap<>();
 
     /** Caches the result of {@link #unanswered} for the current batch. */
     private @Nullable Set<CommandKey> inFlight;
@@ -150,6 +151,11 @@ public final class Deduplicator {
             replies.add(origin.proxy(), StoredReply.toResult(number, reply.orElseGet(SessionReplyCache::evicted)));
         }
         return true;
+    }
+
+    /** Returns the sessions that have sent commands in this term. */
+    public Collection<LeaderSession> senders() {
+        return senders.values();
     }
 
     /** Records that an erasure has been proposed. */

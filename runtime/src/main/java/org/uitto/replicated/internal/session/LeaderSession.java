@@ -103,7 +103,7 @@ public final class LeaderSession {
 
     /** Makes the next command wait until the proxy has the result of {@code number}. */
     public void awaitAcknowledgement(long number) {
-        awaitedAcknowledgement = number + 1;
+        awaitedAcknowledgement = Math.max(awaitedAcknowledgement, number + 1);
     }
 
     /** Asks the proxy for the acknowledgement that would release the queued batches, if there are any. */

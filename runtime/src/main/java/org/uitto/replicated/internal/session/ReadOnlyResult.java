@@ -56,6 +56,10 @@ public final class ReadOnlyResult {
         return origin;
     }
 
+    public boolean mayContainErasedData() {
+        return mustNotBeLogged;
+    }
+
     /** Returns whether it has been proposed for the log. */
     public boolean isLogged() {
         return isLogged;

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadOnlyResults {
 
-    /** In ascending order. */
-    private final Map<Long, ReadOnlyResult> byNumber = new LinkedHashMap<>();
+    private final Map<Long, ReadOnlyResult> byNumber = new TreeMap<>();
 
     /** Those that are not logged, in order, by their entity. The key null stands for the whole state. */
     private final Map<@Nullable String, ArrayDeque<ReadOnlyResult>> unlogged = new HashMap<>();
 
-    /** Adds the result of the session's latest command, which depends on {@code entityId}, or on the whole state if that is null. */
+    /** Adds the result of a command, which depends on {@code entityId}, or on the whole state if that is null. */
     public void add(ReadOnlyResult result, @Nullable String entityId) {
         result.entityId = entityId;
         byNumber.put(result.origin.number(), result);
@@ -39,8 +38,8 @@ public final class ReadOnlyResults {
         return byNumber.isEmpty();
     }
 
-    /** Returns, in order, the unlogged results that a change of {@code entityId}, or of any state if it is null, would outdate. */
-    public List<ReadOnlyResult> outdatedBy(@Nullable String entityId) {
+    /** Returns, in order, the unlogged results below {@code endNumber} that a change of {@code entityId}, or of any state if it is null, would outdate. */
+    public List<ReadOnlyResult> outdatedBy(@Nullable String entityId, long endNumber) {
         if (unlogged.isEmpty()) {
             return List.of();
         }
@@ -51,6 +50,7 @@ public final class ReadOnlyResults {
         } else if (unlogged.containsKey(entityId)) {
             outdated.addAll(unlogged.get(entityId));
         }
+        outdated.removeIf(result -> result.origin.number() >= endNumber);
         return outdated;
     }
 

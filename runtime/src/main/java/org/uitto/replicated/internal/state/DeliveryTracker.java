@@ -72,7 +72,11 @@ public final class DeliveryTracker {
 
         /** Returns whether there is nothing to wait for any more. */
         boolean isSettled() {
-            return sent <= delivered || silentChecks >= CHECKS_UNTIL_FORGOTTEN;
+            return isSettledUpTo(sent);
+        }
+
+        boolean isSettledUpTo(long position) {
+            return position <= delivered || silentChecks >= CHECKS_UNTIL_FORGOTTEN;
         }
 
         void onDelivered(long position) {

@@ -38,10 +38,10 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
  */
 final class EffectRunner<Event, State> {
 
-    /** Entities share this many queues, so that the memory does not depend on their number. A power of 2. */
-    private static final int QUEUE_COUNT = 128;
+    /** Entities share this many counters of side effects, so that the memory does not depend on their number. A power of 2. */
+    private static final int COUNTER_COUNT = 128;
 
-    /** The commands of some entities that wait for a delivery, and their messages that may be in transit. */
+    /** The commands of an entity that wait for a delivery, and its replies that may be in transit. */
     private final class EffectQueue {
         final ArrayDeque<HandledCommand<Event, State>> commands = new ArrayDeque<>(1);
 
@@ -51,8 +51,11 @@ final class EffectRunner<Event, State> {
         /** Whether one of these replies goes from its proxy to a third actor system. */
         boolean hasForwardedReply;
 
-        /** The number of its last side effect; 0 before the first. */
-        long lastStep;
+        boolean isEmpty() {
+            return commands.isEmpty()
+                    && lastReplies.entrySet().stream()
+                            .allMatch(last -> last.getKey().isSettledUpTo(last.getValue()));
+        }
 
         boolean haveRepliesArrived(DeliveryTracker.@Nullable Path except) {
             lastReplies
@@ -68,16 +71,29 @@ final class EffectRunner<Event, State> {
     private final DeliveryTracker deliveries;
     private final EntityAddressing entities;
     private final Supplier<Logger> log;
-    private final Map<Integer, EffectQueue> queues = new HashMap<>();
+    private final Consumer<@Nullable String> onBarrier;
+    private final Map<@Nullable String, EffectQueue> queues = new HashMap<>();
+
+    /** The number of the last side effect, by the hash of the entity; 0 before the first. */
+    private final long[] lastSteps = new long[COUNTER_COUNT];
+
     private final Set<EffectQueue> blocked = new LinkedHashSet<>();
     private int blockedCount;
+    private int queueCountForCleanup = COUNTER_COUNT;
     private long stepCount;
     private boolean stopRequested;
 
-    EffectRunner(ReplyBatcher replies, DeliveryTracker deliveries, EntityAddressing entities, Supplier<Logger> log) {
+    /** @param onBarrier receives the entity of each effect with a barrier, when that is complete */
+    EffectRunner(
+            ReplyBatcher replies,
+            DeliveryTracker deliveries,
+            EntityAddressing entities,
+            Consumer<@Nullable String> onBarrier,
+            Supplier<Logger> log) {
         this.replies = replies;
         this.deliveries = deliveries;
         this.entities = entities;
+        this.onBarrier = onBarrier;
         this.log = log;
     }
 
@@ -136,6 +152,10 @@ final class EffectRunner<Event, State> {
 
     /** Continues with the commands whose deliveries have been confirmed. */
     void resume() {
+        if (queues.size() > queueCountForCleanup) {
+            queues.values().removeIf(EffectQueue::isEmpty);
+            queueCountForCleanup = Math.max(COUNTER_COUNT, 2 * queues.size());
+        }
         blocked.removeIf(queue -> {
             while (!queue.commands.isEmpty() && runSteps(queue.commands.element())) {
                 queue.commands.remove();
@@ -146,7 +166,11 @@ final class EffectRunner<Event, State> {
     }
 
     private EffectQueue queueOf(@Nullable String entityId) {
-        return queues.computeIfAbsent(Objects.hashCode(entityId) & (QUEUE_COUNT - 1), added -> new EffectQueue());
+        return queues.computeIfAbsent(entityId, added -> new EffectQueue());
+    }
+
+    private static int counterOf(@Nullable String entityId) {
+        return Objects.hashCode(entityId) & (COUNTER_COUNT - 1);
     }
 
     /** Runs steps until one has to wait. Returns whether the command is complete. */
@@ -161,6 +185,9 @@ final class EffectRunner<Event, State> {
                 if (!tryReply(handled)) {
                     return false;
                 }
+            } else if (step instanceof PostCommitSideEffect.Barrier<State> barrier) {
+                barrier.onComplete().accept(handled.stateAfter);
+                onBarrier.accept(handled.entityId);
             } else if (!(step instanceof PostCommitSideEffect.Unhandled) && !trySideEffect(handled, step)) {
                 return false;
             }
@@ -176,11 +203,10 @@ final class EffectRunner<Event, State> {
         if (isTracked(origin) || mayStoreAsk(handled)) {
             EffectQueue queue = queueOf(handled.entityId);
             Address recipient = recipientOf(origin);
+            long lastStep = lastSteps[counterOf(handled.entityId)];
             boolean mayShareRecipient = queue.hasForwardedReply || isForwarded(origin);
             if ((mayShareRecipient && !queue.haveRepliesArrived(deliveries.throughProxy(origin)))
-                    || (queue.lastStep > 0
-                            && recipient.hasGlobalScope()
-                            && !deliveries.haveArrived(recipient, queue.lastStep))) {
+                    || (lastStep > 0 && recipient.hasGlobalScope() && !deliveries.haveArrived(recipient, lastStep))) {
                 return false;
             }
             track(origin, queue);
@@ -247,11 +273,11 @@ final class EffectRunner<Event, State> {
     }
 
     private boolean trySideEffect(HandledCommand<Event, State> handled, PostCommitSideEffect<State> step) {
-        EffectQueue queue = queueOf(handled.entityId);
-        if (!queue.haveRepliesArrived(null)) {
+        EffectQueue queue = queues.get(handled.entityId);
+        if (queue != null && !queue.haveRepliesArrived(null)) {
             return false;
         }
-        queue.lastStep = ++stepCount;
+        lastSteps[counterOf(handled.entityId)] = ++stepCount;
         ActorRef<Object> ask =
                 handled.origin.replyTo().filter(ReplyTargets::isAsk).orElse(null);
         if (ask == null) {

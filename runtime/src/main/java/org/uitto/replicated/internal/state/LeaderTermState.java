@@ -1,8 +1,12 @@
 package org.uitto.replicated.internal.state;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -25,7 +29,9 @@ import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.Barriers;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
@@ -34,10 +40,10 @@ import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
+import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
@@ -86,9 +92,6 @@ public final class LeaderTermState<Command, Event, State> {
             Supplier<Optional<String>> dispute,
             BooleanSupplier hasFourthVersion) {}
 
-    /** A session's id is the index of its opening entry, and there is no index 0. */
-    private static final long NO_SESSION = 0;
-
     /** An upper bound for a command entry without its reply and events. */
     private static final int MAX_HEADER_BYTES = 48;
 
@@ -105,6 +108,11 @@ public final class LeaderTermState<Command, Event, State> {
     private final RejectedCommandLogger rejections;
     private final CommandEntryWriter entries;
     private final DeliveryTracker deliveries;
+    private final CommandMailboxes<Command, Event, State> mailboxes;
+
+    /** The sessions whose next command waits for a mailbox that it cannot enter. */
+    private final Set<LeaderSession> blockedSessions = new LinkedHashSet<>();
+
     private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
     private final Effect<Event, State> noEffect = Inside.effect(List.of(), List.of());
 
@@ -113,7 +121,6 @@ public final class LeaderTermState<Command, Event, State> {
     private State speculative;
     private long timeMillis;
     private long setbackMillis;
-    private long nextInternalNumber = 1;
 
     private final Queue<ActorRef<ProxyInput>> sessionRequesters = new ArrayDeque<>();
 
@@ -139,7 +146,8 @@ public final class LeaderTermState<Command, Event, State> {
                 setup.sessions(), replies, this::unansweredKeys, this::ownerOf, setup.hasFourthVersion());
         this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
         this.deliveries = new DeliveryTracker(term, replies, setup.context());
-        this.effects = new EffectRunner<>(replies, deliveries, entities, setup.context()::getLog);
+        this.mailboxes = new CommandMailboxes<>(term, setup.context(), entities);
+        this.effects = new EffectRunner<>(replies, deliveries, entities, mailboxes::release, setup.context()::getLog);
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
     }
 
@@ -256,7 +264,12 @@ public final class LeaderTermState<Command, Event, State> {
         return speculative;
     }
 
-    /** Returns whether so much is uncommitted that a new command would be rejected as overload. */
+    /** Returns whether so much is uncommitted or queued that a new command is rejected as overload. */
+    public boolean isOverloaded() {
+        return isFull() || mailboxes.sessionCommandCount() >= setup.settings().maxUncommittedCommands();
+    }
+
+    /** Returns whether so much is uncommitted that no further command can be handled. */
     public boolean isFull() {
         return waiting.count() >= setup.settings().maxUncommittedCommands()
                 || waiting.uncommittedBytes() >= setup.settings().maxUncommittedBytes()
@@ -267,23 +280,44 @@ public final class LeaderTermState<Command, Event, State> {
         return machine.inspector().isMemoryExhaustedBy(waiting.count() + effects.blockedCount());
     }
 
-    /**
-     * Handles an internal command, such as a timer's. It belongs to no session, so it is never retried at another
-     * leader.
-     *
-     * @param ignoreRef receives the reply
-     */
-    public void handleInternal(Command command, ActorRef<ProxyInput> ignoreRef) {
+    public Mailboxes<Command> mailboxes() {
+        return mailboxes;
+    }
+
+    /** Handles the commands in the mailboxes whose turn has come. */
+    public void handleQueued() {
         advanceTime();
-        long number = nextInternalNumber++;
-        BatchHeader header = new BatchHeader(NO_SESSION, term, number, number, number, false);
-        if (!isFull()) {
-            runHandler(
-                    null,
-                    new CommandOrigin(ignoreRef, header, number, Optional.empty(), true),
-                    command,
-                    entities.addresseeOf(command));
+        while (!isFull()) {
+            QueuedCommand<Command, Event, State> next = mailboxes.poll();
+            if (next == null) {
+                return;
+            } else if (next.isGivenUp()) {
+                next.origin.handling().ended("given-up");
+            } else if (!runHandler(next)) {
+                awaitAcknowledgement(next);
+            }
         }
+    }
+
+    private void awaitAcknowledgement(QueuedCommand<Command, Event, State> queued) {
+        mailboxes.enqueue(queued, true);
+        CommandOrigin origin = queued.origin;
+        if (origin.header().acknowledges()) {
+            replies.tell(
+                    origin.proxy(),
+                    new RequestAcknowledgement(term, origin.header().session(), origin.number() - 1, false));
+        }
+    }
+
+    /** Removes and returns the sessions that may be able to continue. They take turns at being the first. */
+    public List<LeaderSession> takeBlockedSessions() {
+        if (blockedSessions.isEmpty()) {
+            return List.of();
+        }
+        List<LeaderSession> taken = new ArrayList<>(blockedSessions);
+        blockedSessions.clear();
+        Collections.rotate(taken, -1);
+        return taken;
     }
 
     /** Announces the next batch of commands. */
@@ -301,21 +335,23 @@ public final class LeaderTermState<Command, Event, State> {
     public boolean handle(LeaderSession session, CommandOrigin origin, Object command) {
         String entityId = entities.addresseeOf(command);
         boolean mustWait = session.mustWait(origin.number());
-        if (!mustWait && deduplicator.isDuplicate(session, origin)) {
+        if (mailboxes.takesRetry(session, origin)) {
+            origin.handling().ended("repeated");
+        } else if (!mustWait && deduplicator.isDuplicate(session, origin)) {
             if (!session.hasPassed(origin.number()) && EffectRunner.isTracked(origin)) {
                 ReadOnlyResult none = new ReadOnlyResult(origin, null, null, replySerializer);
-                waiting.add(new Unconfirmed<>(none, entityId, noEffect, speculative, confirmations.awaitQuorum())
+                addPending(new Unconfirmed<>(none, entityId, noEffect, speculative, confirmations.awaitQuorum())
                         .asRepeated());
             }
             origin.handling().ended("repeated");
-        } else if (isFull()) {
+        } else if (isOverloaded()) {
             fail(origin, Failure.OVERLOADED, overloadMessage());
             return true; // Later commands wait until the proxy has retried it or given it up.
         } else if (!mustWait && command instanceof CodecException unreadable) {
             reject(session, origin, null, Rejection.of(String.valueOf(unreadable.getMessage())));
         } else if (!mustWait && setup.dispute().get().isPresent()) {
             reject(session, origin, entityId, Rejection.of(setup.dispute().get().orElseThrow()));
-        } else if (mustWait || !runHandler(session, origin, (Command) command, entityId)) {
+        } else if (mustWait || !dispatch(session, new QueuedCommand<>(session, origin, (Command) command, entityId))) {
             origin.handling().ended("deferred");
             return false;
         }
@@ -323,8 +359,29 @@ public final class LeaderTermState<Command, Event, State> {
         return true;
     }
 
+    /** Handles a command now, or leaves it in its entity's mailbox. Returns false if it has to wait in its session instead. */
+    private boolean dispatch(LeaderSession session, QueuedCommand<Command, Event, State> queued) {
+        boolean isOccupied = mailboxes.isOccupied(queued.entityId);
+        // Before version 4, the next leader would not accept the gap that later commands leave in the log.
+        if (isOccupied
+                && (entities.equals(EntityAddressing.NONE)
+                        || (queued.entityId != null && setup.hasFourthVersion().getAsBoolean()))) {
+            mailboxes.enqueue(queued, false);
+        } else if (isOccupied || (queued.entityId == null && mailboxes.hasCommandsOf(session))) {
+            blockedSessions.add(session);
+            return false;
+        } else if (!runHandler(queued)) {
+            if (!Barriers.isIn(Objects.requireNonNull(queued.effect))) {
+                return false;
+            }
+            awaitAcknowledgement(queued); // Its handler may have acted, so it is not called again.
+        }
+        return true;
+    }
+
     private String overloadMessage() {
-        return "The leader is overloaded: " + waiting.count() + " commands and " + waiting.uncommittedBytes()
+        return "The leader is overloaded: " + (waiting.count() + mailboxes.sessionCommandCount()) + " commands and "
+                + waiting.uncommittedBytes()
                 + " bytes of events are waiting to be committed (uitto.replica.max-uncommitted-commands,"
                 + " uitto.replica.max-uncommitted-bytes)"
                 + (holdsTooManyCopies()
@@ -332,16 +389,18 @@ public final class LeaderTermState<Command, Event, State> {
                         : "");
     }
 
-    /**
-     * Runs the command handler. Returns false if its effect is discarded, because the command has to wait in its session.
-     *
-     * @param session null for an internal command
-     */
-    private boolean runHandler(
-            @Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
+    /** Runs the command handler. Returns false if its effect has to wait for an acknowledgement of its proxy. */
+    private boolean runHandler(QueuedCommand<Command, Event, State> queued) {
+        LeaderSession session = queued.session;
+        CommandOrigin origin = queued.origin;
+        Command command = queued.command;
+        String entityId = queued.entityId;
         Rejection rejection;
         try {
-            Effect<Event, State> effect = machine.handle(speculative, command);
+            Effect<Event, State> effect = queued.effect != null && Barriers.isIn(queued.effect)
+                    ? queued.effect
+                    : machine.handle(speculative, command);
+            queued.effect = effect;
             if (!Inside.events(effect).isEmpty()) {
                 return propose(session, origin, entityId, effect, command);
             } else if (session == null || !EffectRunner.hasSideEffects(origin, effect)) {
@@ -375,6 +434,13 @@ public final class LeaderTermState<Command, Event, State> {
     private void reject(
             @Nullable LeaderSession session, CommandOrigin origin, @Nullable String entityId, Rejection reason) {
         awaitConfirmation(session, new ReadOnlyResult(origin, null, reason, replySerializer), entityId, noEffect);
+    }
+
+    private void addPending(HandledCommand<Event, State> handled) {
+        waiting.add(handled);
+        if (Barriers.isIn(handled.effect)) {
+            mailboxes.hold(handled.entityId);
+        }
     }
 
     private void fail(CommandOrigin origin, Failure failure, String message) {
@@ -426,7 +492,7 @@ public final class LeaderTermState<Command, Event, State> {
         } else if (Inside.steps(effect).isEmpty()) {
             return;
         }
-        waiting.add(new Unconfirmed<>(result, entityId, effect, speculative, confirmations.awaitQuorum()));
+        addPending(new Unconfirmed<>(result, entityId, effect, speculative, confirmations.awaitQuorum()));
     }
 
     /**
@@ -435,7 +501,7 @@ public final class LeaderTermState<Command, Event, State> {
      */
     private boolean logOutdatedResults(LeaderSession session, CommandOrigin origin, @Nullable String entityId)
             throws CodecException {
-        List<ReadOnlyResult> outdated = session.results().outdatedBy(entityId);
+        List<ReadOnlyResult> outdated = session.results().outdatedBy(entityId, origin.number());
         if (outdated.isEmpty()) {
             return true;
         }
@@ -452,6 +518,16 @@ public final class LeaderTermState<Command, Event, State> {
         return true;
     }
 
+    /** Logs the results of an entity that sends itself a command. One of their handlers may have caused it, and would do so again in a retry. */
+    private void logResultsOf(String entityId) throws CodecException {
+        for (LeaderSession session : deduplicator.senders()) {
+            for (ReadOnlyResult result : session.results().outdatedBy(entityId, Long.MAX_VALUE)) {
+                log(result, entityId, noEffect, null);
+                session.results().onLogged(result);
+            }
+        }
+    }
+
     private int maxStoredReplyBytes() {
         return setup.limits().events().maxBytes() - MAX_HEADER_BYTES;
     }
@@ -466,9 +542,12 @@ public final class LeaderTermState<Command, Event, State> {
         byte[] stored = result.toStored();
         Optional<byte[]> reply = stored.length == 0
                 ? Optional.empty()
-                : Optional.of(stored.length > maxStoredReplyBytes() ? SessionReplyCache.evicted() : stored);
+                : Optional.of(
+                        stored.length > maxStoredReplyBytes() || result.mayContainErasedData()
+                                ? SessionReplyCache.evicted()
+                                : stored);
         CommandEntry written = entries.write(result.origin(), timeMillis, List.of(), reply);
-        waiting.add(new Proposed<>(
+        addPending(new Proposed<>(
                 result.origin(), entityId, effect, speculative, answer, written, entries.propose(written, proposals)));
     }
 
@@ -498,6 +577,8 @@ public final class LeaderTermState<Command, Event, State> {
             return true;
         } else if (session != null && !logOutdatedResults(session, origin, entityId)) {
             return false;
+        } else if (session == null && entityId != null && Barriers.isIn(effect)) {
+            logResultsOf(entityId);
         }
         Object reply = EffectRunner.replyFor(origin, effect, after);
         CommandEntry written = entries.write(
@@ -522,7 +603,7 @@ public final class LeaderTermState<Command, Event, State> {
         CommandResult result = origin.isLocal() && reply != null
                 ? new RepliedLocally(origin.number(), CommandResult.ANY_ATTEMPT, reply)
                 : CommandResult.ofCommitted(origin.number(), written.reply().orElse(new byte[0]));
-        waiting.add(
+        addPending(
                 new Proposed<>(origin, entityId, effect, after, result, written, entries.propose(written, proposals)));
         return true;
     }
@@ -588,5 +669,7 @@ public final class LeaderTermState<Command, Event, State> {
                 handled.origin,
                 handled.isLogged() ? Failure.LEADERSHIP_LOST : Failure.NOT_LEADER,
                 "Leadership of term " + term + " was lost before the commit was confirmed"));
+        mailboxes.forEachOfSessions(
+                origin -> fail(origin, Failure.NOT_LEADER, "This node is no longer the leader of term " + term));
     }
 }

@@ -1,0 +1,29 @@
+package org.uitto.entity.internal.host;
+
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.internal.actor.EntityActor;
+
+/**
+ * A command that the leader sends to one of its own entities. It is never serialized.
+ *
+ * @param actor that of the intended activation; null to start one
+ * @param message a {@link Step}, or what the actor has received
+ */
+record ActivationCommand<Command>(String entityId, @Nullable EntityActor<?> actor, Object message)
+        implements EntityCommand<Command> {
+    enum Step {
+        START,
+
+        /** Handles the next command that the stash has released. */
+        UNSTASH,
+
+        PASSIVATE,
+
+        /** Stops the entity, and drops its stash. */
+        STOP,
+
+        /** Stops the entity, and leaves its stash to the next activation. */
+        RESTART
+    }
+}

@@ -1,0 +1,283 @@
+package org.uitto.entity.internal.host;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.Terminated;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.Remembered;
+import org.uitto.entity.EntityEvent.Stashed;
+import org.uitto.entity.EntityEvent.Unstashed;
+import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.host.Activation.StashedCommand;
+import org.uitto.entity.internal.host.ActivationCommand.Step;
+import org.uitto.entity.internal.storage.DurableMailbox;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect.Stop;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect.Unhandled;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect.UnstashAll;
+import org.uitto.replicated.internal.machine.Barriers;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+
+/**
+ * Gives the commands of entities the semantics of Pekko on the leader: decides which effects the next command waits for, and
+ * carries out the stash, stops, and the messages of the entities' actors. Not thread-safe.
+ */
+final class ActivationHandler<Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(ActivationHandler.class);
+
+    /** The time that an entity has to stop after its stop message; Pekko's default. */
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
+
+    /** Where a command comes from. */
+    enum Source {
+        CLIENT,
+        SELF,
+        STASH
+    }
+
+    final Activations<Command> activations;
+    private final EntityHost<Command> definition;
+    private final StateMachineContext context;
+    private final EntityInvoker<Command> invoker;
+    private final KryoCodec codec;
+    private final Effect<EntityEvent, EntityTable> none;
+
+    ActivationHandler(
+            Activations<Command> activations,
+            EntityHost<Command> definition,
+            StateMachineContext context,
+            EntityInvoker<Command> invoker) {
+        this.activations = activations;
+        this.definition = definition;
+        this.context = context;
+        this.invoker = invoker;
+        this.codec = KryoCodec.get(context.system());
+        this.none = definition.Effect().none();
+        if (definition.activation.remembers() && !context.hasFourthVersion()) {
+            LOG.warn(
+                    "The entities of {} are not remembered until their group is upgraded; see docs/operate/upgrade.md.",
+                    definition.key.name());
+        }
+    }
+
+    /** Returns the effect for the group, given the one that {@code instance} has returned for {@code command}. */
+    Effect<EntityEvent, EntityTable> complete(
+            EntityTable entities,
+            EntityInstance<Command> instance,
+            Object command,
+            Source source,
+            Effect<EntityEvent, EntityTable> effect) {
+        String id = instance.actor().entityId();
+        Activation<Command> known = activations.find(id);
+        if (known != null && source == Source.CLIENT) {
+            known.lastCommandMillis = context.clock().getAsLong();
+        }
+        // An effect with events cannot leave its command unhandled.
+        boolean remembers = definition.activation.remembers()
+                && context.hasFourthVersion()
+                && !entities.mailboxOf(id).isRemembered()
+                && !has(effect, Unhandled.class);
+        if (!remembers && source != Source.STASH && !needsBarrier(instance, command, source, effect)) {
+            return effect;
+        }
+        Activation<Command> activation = activations.of(instance, entities);
+        List<EntityEvent> events = new ArrayList<>(Inside.events(effect));
+        if (remembers) {
+            events.add(new Remembered(id, true));
+        }
+        StashedCommand unstashed =
+                source == Source.STASH && !has(effect, Unhandled.class) ? activation.unstashed : null;
+        StashedCommand stashed = !has(effect, PostCommitSideEffect.Stash.class)
+                ? null
+                : Objects.requireNonNullElseGet(unstashed, () -> stash(entities, activation, command, source, events));
+        if (unstashed != null && stashed == null) {
+            events.addAll(removalOf(activation, unstashed));
+        }
+        List<PostCommitSideEffect<EntityTable>> steps = new ArrayList<>(Inside.steps(effect));
+        steps.removeIf(ActivationHandler::concernsActivation);
+        return Barriers.add(Inside.effect(events, steps), after -> {
+            if (unstashed != null) {
+                activation.unstashed = null;
+            }
+            if (stashed != null) {
+                activation.stash.add(stashed);
+            }
+            if (has(effect, Stop.class)) {
+                activations.next(activation, Step.STOP);
+            } else if (has(effect, UnstashAll.class)) {
+                activations.unstashAll(activation);
+            }
+        });
+    }
+
+    /** Returns whether the next command could observe that {@code effect} is not complete, or act on its uncommitted events. */
+    private static boolean needsBarrier(
+            EntityInstance<?> instance, Object command, Source source, Effect<EntityEvent, EntityTable> effect) {
+        for (PostCommitSideEffect<EntityTable> step : Inside.steps(effect)) {
+            if (concernsActivation(step)) {
+                return true;
+            }
+        }
+        if (!instance.behavior().isPersistentBehavior() && !instance.actor().isStarted()) {
+            return false;
+        }
+        return (instance.needsActivation() && !Inside.events(effect).isEmpty())
+                || (source == Source.CLIENT
+                        ? Barriers.actsAfterCommit(effect, command)
+                        : !Inside.steps(effect).isEmpty());
+    }
+
+    private static boolean concernsActivation(PostCommitSideEffect<?> step) {
+        return step instanceof Stop || step instanceof UnstashAll || step instanceof PostCommitSideEffect.Stash;
+    }
+
+    private static boolean has(Effect<?, ?> effect, Class<?> step) {
+        return Inside.steps(effect).stream().anyMatch(step::isInstance);
+    }
+
+    /** Returns the item for the stash. A client's command is replicated by one of the {@code events}, because its session counts it as done. */
+    private StashedCommand stash(
+            EntityTable entities,
+            Activation<Command> activation,
+            Object command,
+            Source source,
+            List<EntityEvent> events) {
+        activation.stash.requireRoom(activation.instance.behavior().stashCapacity(), context.system());
+        if (source == Source.SELF) {
+            return new StashedCommand(0, command);
+        } else if (!context.hasFourthVersion()) {
+            throw new IllegalStateException(
+                    "An entity of " + definition.key.name()
+                            + " cannot stash a command before its group is upgraded. Update all nodes, then run \"uitto upgrade\".");
+        } else if (!Barriers.acceptsLateReply(command)) {
+            throw new IllegalStateException(
+                    "An entity cannot stash a command of a ReplicatedFlow. Send it with ask, for example in mapAsync.");
+        }
+        long number = entities.mailboxOf(activation.id).nextNumber();
+        try {
+            events.add(new Stashed(activation.id, number, StoredValue.of(codec.rest(command))));
+        } catch (KryoSerializationException e) {
+            throw new IllegalStateException("A stashed command must be serializable: " + e.getMessage(), e);
+        }
+        return new StashedCommand(number, command);
+    }
+
+    private static List<EntityEvent> removalOf(Activation<?> activation, StashedCommand stashed) {
+        return stashed.number() == 0 ? List.of() : List.of(new Unstashed(activation.id, stashed.number()));
+    }
+
+    /** Starts an entity, unless it is running. */
+    Effect<EntityEvent, EntityTable> start(EntityTable entities, String id) {
+        EntityInvoker<Command>.Invocation invocation = invoker.start(entities, id);
+        return complete(
+                entities,
+                invocation.entity().instance(),
+                Step.START,
+                Source.CLIENT,
+                invocation
+                        .initialSignals()
+                        .map(signals -> none.thenRun(signals))
+                        .orElse(none));
+    }
+
+    Effect<EntityEvent, EntityTable> handle(EntityTable entities, ActivationCommand<Command> command) {
+        String id = command.entityId();
+        Activation<Command> activation = activations.find(id);
+        EntityActor<?> actor = command.actor();
+        Object message = command.message();
+        if (actor == null) {
+            return entities.mailboxOf(id).isEmpty() ? none : start(entities, id);
+        } else if (activation == null
+                || !activation.instance.actor().equals(actor)
+                || !activations.owns(entities, id)) {
+            if (!(message instanceof Step)) {
+                actor.drop(message);
+            }
+            return none;
+        } else if (message == Step.STOP) {
+            return stop(entities, activation);
+        } else if (activation.evicted != null) {
+            return Barriers.add(none, after -> activations.stopAndResume(activation, after, Duration.ZERO));
+        } else if (message == Step.UNSTASH) {
+            return unstash(entities, activation);
+        } else if (message instanceof ClusterSharding.Passivate<?> request
+                && !request.entity().equals(actor.self())) {
+            request.entity().unsafeUpcast().tell(request);
+            return none;
+        } else if (message == Step.PASSIVATE || message instanceof ClusterSharding.Passivate) {
+            return passivate(entities, activation);
+        }
+        Object resolved = actor.resolve(message);
+        return resolved == null ? none : receive(entities, activation, resolved, Source.SELF);
+    }
+
+    @SuppressWarnings("unchecked") // Its reference accepts only commands.
+    private Effect<EntityEvent, EntityTable> receive(
+            EntityTable entities, Activation<Command> activation, Object message, Source source) {
+        EntityInvoker<Command>.Invocation invocation = invoker.start(entities, activation.id);
+        if (!(message instanceof Terminated terminated)) {
+            return invocation.handle((Command) message, source);
+        } else if (activation.instance.sendSignal(invocation.entity().state(), terminated)) {
+            return none;
+        }
+        LOG.error(
+                "Entity {} of {} stops, because it has no handler for {}. Add one, or use watchWith.",
+                activation.id,
+                definition.key.name(),
+                terminated);
+        return stop(entities, activation);
+    }
+
+    private Effect<EntityEvent, EntityTable> unstash(EntityTable entities, Activation<Command> activation) {
+        StashedCommand rejected = activation.unstashed;
+        StashedCommand next = rejected == null ? activation.stash.poll() : null;
+        activation.unstashed = next;
+        if (rejected != null) {
+            activations.next(activation, Step.UNSTASH);
+            return Barriers.add(
+                    definition.Effect().persist(removalOf(activation, rejected)),
+                    after -> activations.drop(activation, rejected, "it was rejected or unhandled"));
+        } else if (next == null) {
+            return none;
+        }
+        activations.next(activation, Step.UNSTASH);
+        return receive(entities, activation, next.decode(codec), Source.STASH);
+    }
+
+    private Effect<EntityEvent, EntityTable> passivate(EntityTable entities, Activation<Command> activation) {
+        if (activation.isPassivating) {
+            return none;
+        }
+        activation.isPassivating = true;
+        Optional<Command> stopMessage = definition.activation.stopMessage();
+        if (stopMessage.isEmpty()) {
+            return stop(entities, activation);
+        }
+        activation.stopTimer = activations.after(STOP_TIMEOUT, () -> activations.next(activation, Step.STOP));
+        return receive(entities, activation, stopMessage.get(), Source.SELF);
+    }
+
+    private Effect<EntityEvent, EntityTable> stop(EntityTable entities, Activation<Command> activation) {
+        DurableMailbox mailbox = entities.mailboxOf(activation.id);
+        List<EntityEvent> events = new ArrayList<>();
+        mailbox.commands().keySet().forEach(number -> events.add(new Unstashed(activation.id, number)));
+        if (activation.isPassivating && mailbox.isRemembered()) {
+            events.add(new Remembered(activation.id, false));
+        }
+        return Barriers.add(
+                definition.Effect().persist(events),
+                after -> activations.stopAndResume(activation, after, definition.activation.restartBackoff()));
+    }
+}

@@ -1,0 +1,301 @@
+package org.uitto.entity.internal.host;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.PostStop;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.host.ActivationCommand.Step;
+import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.internal.storage.DurableMailbox;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+
+/** Starts and stops the entities of one group during one term of leadership. Not thread-safe. */
+final class Activations<Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(Activations.class);
+
+    /** Remembered entities are started in steps, between which the commands of clients are handled. */
+    private static final int STARTS_PER_STEP = 100;
+
+    private static final Duration START_INTERVAL = Duration.ofMillis(10);
+    private static final Duration MIN_IDLE_CHECK_INTERVAL = Duration.ofMillis(50);
+
+    private final long term;
+    private final EntityHost<Command> definition;
+    private final StateMachineContext context;
+    private final Mailboxes<EntityCommand<Command>> mailboxes;
+    private final ActiveEntityCache<Command> cache;
+    private final EntityActor.Home home;
+
+    /** The least recently used first. */
+    private final Map<String, Activation<Command>> byId = new LinkedHashMap<>(16, 0.75f, true);
+
+    private @Nullable SliceRange range;
+    private boolean isIdleCheckScheduled;
+    private boolean hasEnded;
+
+    Activations(
+            long term,
+            EntityHost<Command> definition,
+            StateMachineContext context,
+            Mailboxes<EntityCommand<Command>> mailboxes,
+            ActiveEntityCache<Command> cache) {
+        this.term = term;
+        this.definition = definition;
+        this.context = context;
+        this.mailboxes = mailboxes;
+        this.cache = cache;
+        this.home = new EntityActor.Home(
+                mailboxes.actors(), (actor, message) -> mailboxes.execute(() -> deliver(actor, message)));
+        cache.onPinnedEvicted(this::onEvicted);
+    }
+
+    long term() {
+        return term;
+    }
+
+    /** Starts the entities that were remembered, or had stashed commands, at the previous leader. The latter precede all new commands. */
+    void resume(EntityTable entities) {
+        Queue<String> remembered = new ArrayDeque<>();
+        entities.mailboxes().forEach((id, mailbox) -> {
+            if (!mailbox.stash().isEmpty()) {
+                start(id);
+            } else if (definition.activation.remembers()) {
+                remembered.add(id);
+            }
+        });
+        startSome(remembered);
+    }
+
+    private void startSome(Queue<String> ids) {
+        for (int i = 0; i < STARTS_PER_STEP && !ids.isEmpty(); i++) {
+            start(ids.remove());
+        }
+        if (!ids.isEmpty()) {
+            after(START_INTERVAL, () -> startSome(ids));
+        }
+    }
+
+    private void start(String id) {
+        mailboxes.addFirst(new ActivationCommand<>(id, null, Step.START));
+    }
+
+    /** Runs {@code task} on the replica's thread after {@code delay}, if this leadership lasts. */
+    Cancellable after(Duration delay, Runnable task) {
+        return context.system()
+                .scheduler()
+                .scheduleOnce(
+                        delay,
+                        () -> mailboxes.execute(() -> {
+                            if (!hasEnded) {
+                                task.run();
+                            }
+                        }),
+                        context.system().executionContext());
+    }
+
+    private void deliver(EntityActor<?> actor, Object message) {
+        if (hasEnded) {
+            actor.drop(message);
+        } else {
+            mailboxes.add(new ActivationCommand<>(actor.entityId(), actor, message));
+        }
+    }
+
+    /** Makes {@code step} the next command of the entity. */
+    void next(Activation<Command> activation, Step step) {
+        mailboxes.addFirst(new ActivationCommand<>(activation.id, activation.instance.actor(), step));
+    }
+
+    @Nullable
+    Activation<Command> find(String id) {
+        return byId.isEmpty() ? null : byId.get(id);
+    }
+
+    /** Returns the entity for a command, which starts it if necessary. */
+    ActiveEntity<Command> activate(EntityTable entities, @Nullable EntityRecord record, String id) {
+        ActiveEntity<Command> entity = cache.activateOnLeader(record, id, term, home);
+        if (entity.instance().needsActivation()
+                || definition.activation.stopMessage().isPresent()
+                || !entities.mailboxOf(id).stash().isEmpty()) {
+            of(entity.instance(), entities);
+        }
+        return entity;
+    }
+
+    /** Returns the activation of the entity that is handling a command, and creates it if necessary. */
+    Activation<Command> of(EntityInstance<Command> instance, EntityTable entities) {
+        Activation<Command> known = find(instance.actor().entityId());
+        if (known != null) {
+            return known;
+        }
+        if (byId.size() >= definition.maxActiveCount) {
+            makeRoom(entities);
+            makeRoom(entities);
+        }
+        Activation<Command> activation =
+                new Activation<>(instance, context.clock().getAsLong());
+        byId.put(activation.id, activation);
+        cache.pin(activation.id);
+        entities.mailboxOf(activation.id)
+                .commands()
+                .forEach((number, command) -> activation.stash.add(new Activation.StashedCommand(number, command)));
+        unstashAll(activation);
+        scheduleIdleCheck();
+        return activation;
+    }
+
+    void unstashAll(Activation<Command> activation) {
+        if (activation.hasStashedCommands()) {
+            activation.stash.unstashAll();
+            next(activation, Step.UNSTASH);
+        }
+    }
+
+    /** Passivates the least recently used entity, unless it has work to do or an actor, which only being idle ends. */
+    private void makeRoom(EntityTable entities) {
+        Activation<Command> oldest =
+                byId.isEmpty() ? null : byId.get(byId.keySet().iterator().next());
+        if (oldest == null
+                || !isAtRest(oldest)
+                || oldest.instance.actor().isStarted()
+                || definition.activation.remembers()) {
+            return;
+        } else if (definition.activation.stopMessage().isPresent()) {
+            next(oldest, Step.PASSIVATE);
+        } else {
+            stop(oldest, entities);
+        }
+    }
+
+    private boolean isAtRest(Activation<Command> activation) {
+        return !activation.hasStashedCommands() && !mailboxes.isOccupied(activation.id);
+    }
+
+    private void scheduleIdleCheck() {
+        Duration timeout = definition.activation.idleTimeout();
+        if (!isIdleCheckScheduled && !timeout.isZero() && !byId.isEmpty()) {
+            isIdleCheckScheduled = true;
+            after(Collections.max(List.of(timeout.dividedBy(2), MIN_IDLE_CHECK_INTERVAL)), this::passivateIdle);
+        }
+    }
+
+    private void passivateIdle() {
+        long idleSinceMillis = context.clock().getAsLong()
+                - definition.activation.idleTimeout().toMillis();
+        for (Activation<Command> activation : byId.values()) {
+            if (activation.lastCommandMillis <= idleSinceMillis && !activation.hasStashedCommands()) {
+                deliver(activation.instance.actor(), Step.PASSIVATE);
+            }
+        }
+        isIdleCheckScheduled = false;
+        scheduleIdleCheck();
+    }
+
+    private void onEvicted(ActiveEntity<Command> entity) {
+        Activation<Command> activation =
+                Objects.requireNonNull(find(entity.instance().actor().entityId()));
+        activation.evicted = entity;
+        next(activation, Step.RESTART);
+    }
+
+    /** Stops the entities that a split has moved, after the effects that were committed with it. */
+    void onCommitted(EntityTable entities) {
+        if (!Objects.equals(range, entities.range())) {
+            range = entities.range();
+            mailboxes.execute(() -> List.copyOf(byId.values()).stream()
+                    .filter(activation -> !owns(entities, activation.id))
+                    .forEach(activation -> stop(activation, entities)));
+        }
+    }
+
+    boolean owns(EntityTable entities, String id) {
+        return entities.rangeOrAll().contains(definition.key.sliceOf(id));
+    }
+
+    /** Stops all entities, because the leadership has ended. */
+    void end(EntityTable committed) {
+        hasEnded = true;
+        List.copyOf(byId.values()).forEach(activation -> stop(activation, committed));
+    }
+
+    /** Stops an entity, and starts it again if it is remembered or has stashed commands left. */
+    void stopAndResume(Activation<Command> activation, EntityTable entities, Duration delay) {
+        stop(activation, entities);
+        DurableMailbox mailbox = entities.mailboxOf(activation.id);
+        if (!mailbox.stash().isEmpty()) {
+            start(activation.id);
+        } else if (mailbox.isRemembered()) {
+            after(delay, () -> start(activation.id));
+        }
+    }
+
+    private void stop(Activation<Command> activation, EntityTable entities) {
+        if (!byId.remove(activation.id, activation)) {
+            return;
+        }
+        ActiveEntity<Command> last =
+                activation.evicted == null ? Objects.requireNonNull(cache.unpin(activation.id)) : activation.evicted;
+        boolean isOwned = owns(entities, activation.id);
+        for (Activation.StashedCommand stashed : activation.stash.items()) {
+            if (stashed.number() == 0
+                    || (isOwned && !entities.mailboxOf(activation.id).stash().contains(stashed.number()))) {
+                drop(activation, stashed, "the entity has stopped");
+            }
+        }
+        try {
+            // The cache may have a state that was never committed.
+            EntityRecord record = entities.find(definition.key.sliceOf(activation.id), activation.id);
+            if (activation.instance.handlesStop()) {
+                boolean isLastValid = !isOwned || activation.evicted != null || last.isOf(record);
+                activation.instance.sendSignal(
+                        (isLastValid ? last : cache.activateWith(activation.instance, record)).state(),
+                        PostStop.instance());
+            }
+        } catch (Throwable e) {
+            LOG.error(
+                    "Cannot load entity {} of {} for PostStop",
+                    activation.id,
+                    definition.key.name(),
+                    ApplicationExceptionPolicy.contain(e));
+        }
+        activation.stopTimer.cancel();
+        activation.instance.actor().stop();
+    }
+
+    /** Reports a stashed command that will never be handled. */
+    void drop(Activation<Command> activation, Activation.StashedCommand stashed, String reason) {
+        Object command = stashed.command();
+        try {
+            command = stashed.decode(KryoCodec.get(context.system()));
+        } catch (IllegalStateException e) {
+            LOG.error("Entity {} of {} drops a stashed command", activation.id, definition.key.name(), e);
+        }
+        if (!activation.hasLoggedDrop) {
+            activation.hasLoggedDrop = true;
+            LOG.warn(
+                    "A stashed {} of entity {} of {} becomes a dead letter, because {}",
+                    command.getClass().getName(),
+                    activation.id,
+                    definition.key.name(),
+                    reason);
+        }
+        activation.instance.actor().drop(command);
+    }
+}

@@ -1,0 +1,180 @@
+package org.uitto.replicated.internal.state;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorRefFactory;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
+import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.LeaderSession;
+
+/**
+ * The commands that wait for their entities. An entity has a mailbox only while it is held or has commands. The id null stands for a single
+ * actor. Not thread-safe.
+ */
+final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command> {
+    /** A session's id is the index of its opening entry, and there is no index 0. */
+    private static final long NO_SESSION = 0;
+
+    private final class Mailbox {
+        final Deque<QueuedCommand<Command, Event, State>> commands = new ArrayDeque<>(1);
+        int holdCount;
+    }
+
+    private final long term;
+    private final ActorContext<ReplicaInput> context;
+    private final ActorRef<ReplicaInput> replica;
+    private final EntityAddressing entities;
+    private final Map<@Nullable String, Mailbox> byEntity = new HashMap<>();
+
+    /** The entities that have commands and are not held, in the order of their turns. */
+    private final Set<@Nullable String> ready = new LinkedHashSet<>();
+
+    /** The commands of each session that has some here, by number. */
+    private final Map<LeaderSession, Map<Long, QueuedCommand<Command, Event, State>>> bySession = new LinkedHashMap<>();
+
+    private int sessionCommandCount;
+    private long nextInternalNumber = 1;
+
+    CommandMailboxes(long term, ActorContext<ReplicaInput> context, EntityAddressing entities) {
+        this.term = term;
+        this.context = context;
+        this.replica = context.getSelf();
+        this.entities = entities;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        replica.tell(new ReplicaInput.RunTask(task));
+    }
+
+    @Override
+    public ActorRefFactory actors() {
+        return Adapter.toClassic(context);
+    }
+
+    @Override
+    public void add(Command command) {
+        enqueue(internal(command), false);
+    }
+
+    @Override
+    public void addFirst(Command command) {
+        enqueue(internal(command), true);
+    }
+
+    private QueuedCommand<Command, Event, State> internal(Command command) {
+        long number = nextInternalNumber++;
+        BatchHeader header = new BatchHeader(NO_SESSION, term, number, number, number, false);
+        CommandOrigin origin =
+                new CommandOrigin(context.getSystem().ignoreRef(), header, number, Optional.empty(), true);
+        return new QueuedCommand<>(null, origin, command, entities.addresseeOf(command));
+    }
+
+    /** A command whose effect is decided stays the first, because that effect depends on the present state. */
+    void enqueue(QueuedCommand<Command, Event, State> queued, boolean isFirst) {
+        Mailbox mailbox = byEntity.computeIfAbsent(queued.entityId, added -> new Mailbox());
+        if (!isFirst) {
+            mailbox.commands.add(queued);
+        } else if (mailbox.commands.isEmpty() || mailbox.commands.element().effect == null) {
+            mailbox.commands.addFirst(queued);
+        } else {
+            QueuedCommand<Command, Event, State> decided = mailbox.commands.remove();
+            mailbox.commands.addFirst(queued);
+            mailbox.commands.addFirst(decided);
+        }
+        if (queued.session != null) {
+            bySession
+                    .computeIfAbsent(queued.session, added -> new LinkedHashMap<>())
+                    .put(queued.origin.number(), queued);
+            sessionCommandCount++;
+        }
+        update(queued.entityId, mailbox);
+    }
+
+    @Override
+    public void hold(@Nullable String entityId) {
+        byEntity.computeIfAbsent(entityId, added -> new Mailbox()).holdCount++;
+        ready.remove(entityId);
+    }
+
+    @Override
+    public void release(@Nullable String entityId) {
+        Mailbox mailbox = Objects.requireNonNull(byEntity.get(entityId));
+        mailbox.holdCount--;
+        update(entityId, mailbox);
+    }
+
+    private void update(@Nullable String entityId, Mailbox mailbox) {
+        if (mailbox.holdCount == 0 && mailbox.commands.isEmpty()) {
+            byEntity.remove(entityId);
+        } else if (mailbox.holdCount == 0) {
+            ready.add(entityId);
+        }
+    }
+
+    @Override
+    public boolean isOccupied(@Nullable String entityId) {
+        return !byEntity.isEmpty() && byEntity.containsKey(entityId);
+    }
+
+    boolean hasCommandsOf(LeaderSession session) {
+        return !bySession.isEmpty() && bySession.containsKey(session);
+    }
+
+    int sessionCommandCount() {
+        return sessionCommandCount;
+    }
+
+    /** Returns whether the command of {@code retry} is here. It is then answered for its latest attempt. */
+    boolean takesRetry(LeaderSession session, CommandOrigin retry) {
+        QueuedCommand<Command, Event, State> queued = hasCommandsOf(session)
+                ? Objects.requireNonNull(bySession.get(session)).get(retry.number())
+                : null;
+        if (queued != null && retry.header().attempt() > queued.origin.header().attempt()) {
+            CommandOrigin first = queued.origin;
+            queued.origin = new CommandOrigin(
+                    first.proxy(), retry.header(), first.number(), first.replyTo(), first.isLocal(), first.handling());
+        }
+        return queued != null;
+    }
+
+    /** Removes and returns the next command whose turn has come; null if there is none. */
+    @Nullable
+    QueuedCommand<Command, Event, State> poll() {
+        for (Iterator<@Nullable String> turns = ready.iterator(); turns.hasNext(); ) {
+            Mailbox mailbox = Objects.requireNonNull(byEntity.get(turns.next()));
+            if (!mailbox.commands.element().awaitsAcknowledgement()) {
+                turns.remove();
+                QueuedCommand<Command, Event, State> next = mailbox.commands.remove();
+                update(next.entityId, mailbox);
+                bySession.computeIfPresent(next.session, (session, commands) -> {
+                    sessionCommandCount--;
+                    commands.remove(next.origin.number());
+                    return commands.isEmpty() ? null : commands;
+                });
+                return next;
+            }
+        }
+        return null;
+    }
+
+    void forEachOfSessions(Consumer<CommandOrigin> action) {
+        bySession.values().forEach(commands -> commands.values().forEach(queued -> action.accept(queued.origin)));
+    }
+}

@@ -1,0 +1,40 @@
+package org.uitto.replicated.internal.state;
+
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.LeaderSession;
+
+/** A command that the leader has accepted, until it is handled. */
+final class QueuedCommand<Command, Event, State> {
+    /** Null for a command of the state machine itself, such as a timer's. */
+    final @Nullable LeaderSession session;
+
+    final Command command;
+
+    /** The entity that it is for; null for the whole replicated actor. */
+    final @Nullable String entityId;
+
+    /** Has the latest attempt. */
+    CommandOrigin origin;
+
+    /** Its effect, if that waits until the proxy has acknowledged the earlier results. */
+    @Nullable
+    Effect<Event, State> effect;
+
+    QueuedCommand(@Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
+        this.session = session;
+        this.origin = origin;
+        this.command = command;
+        this.entityId = entityId;
+    }
+
+    boolean awaitsAcknowledgement() {
+        return effect != null && session != null && session.firstUnanswered() < origin.number();
+    }
+
+    /** Returns whether its proxy has stopped waiting for it. */
+    boolean isGivenUp() {
+        return session != null && origin.number() < session.firstUnanswered();
+    }
+}

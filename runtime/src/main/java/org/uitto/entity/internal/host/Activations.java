@@ -263,7 +263,9 @@ final class Activations<Command> {
             // The cache may have a state that was never committed.
             EntityRecord record = entities.find(definition.key.sliceOf(activation.id), activation.id);
             if (activation.instance.handlesStop()) {
-                boolean isLastValid = !isOwned || activation.evicted != null || last.isOf(record);
+                boolean isLastValid = !isOwned
+                        || activation.evicted != null
+                        || (last.isOf(record) && !activation.instance.behavior().hasChanges());
                 activation.instance.sendSignal(
                         (isLastValid ? last : cache.activateWith(activation.instance, record)).state(),
                         PostStop.instance());

@@ -15,6 +15,7 @@ import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
@@ -24,6 +25,12 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
  */
 final class ActiveEntityCache<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveEntityCache.class);
+
+    /** The number of values from which a mutable state is changed in place; see {@link ReplayedState}. */
+    private static final int MIN_IN_PLACE_SIZE = 200;
+
+    /** Its events are replayed when their number reaches its size divided by this, which keeps the cost per event constant. */
+    private static final int VALUES_PER_DEFERRED_EVENT = 8;
 
     /**
      * An active entity.
@@ -54,6 +61,7 @@ final class ActiveEntityCache<Command> {
     private Consumer<ActiveEntity<Command>> onPinnedEvicted = entity -> {};
     private BooleanSupplier isMemoryFull = () -> false;
     private boolean hasLoggedPassivationFailure;
+    private boolean hasLoggedLostChange;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
     ActiveEntityCache(
@@ -101,6 +109,11 @@ final class ActiveEntityCache<Command> {
      */
     ActiveEntity<Command> activate(@Nullable EntityRecord record, String id) {
         ActiveEntity<Command> known = find(id);
+        if (known != null && known.instance.behavior().hasChanges()) { // By a command or an event that has failed.
+            known = activateWith(known.instance, known.record);
+            known.instance.behavior().disown();
+            put(id, known);
+        }
         if (known != null && known.isOf(record)) {
             return known;
         }
@@ -141,6 +154,12 @@ final class ActiveEntityCache<Command> {
         }
     }
 
+    /** Like {@link #activate}, for an event that the latest command has already applied. */
+    ActiveEntity<Command> beforeProposed(@Nullable EntityRecord record, String id) {
+        ActiveEntity<Command> known = find(id);
+        return known != null && known.isOf(record) ? known : activate(record, id);
+    }
+
     private EntityInstance<Command> newInstance(EntityActor<Command> actor) {
         return new EntityInstance<>(actor, behaviors.apply(actor), guard);
     }
@@ -175,12 +194,12 @@ final class ActiveEntityCache<Command> {
                 record,
                 record == null
                         ? instance.behavior().emptyState()
-                        : instance.behavior().fromSnapshot(stateOf(record)),
+                        : instance.behavior().fromSnapshot(stateOf(record, codec)),
                 instance,
                 false);
     }
 
-    private Object stateOf(EntityRecord record) {
+    static Object stateOf(EntityRecord record, KryoCodec codec) {
         try {
             return record.state(codec);
         } catch (KryoSerializationException e) {
@@ -203,12 +222,56 @@ final class ActiveEntityCache<Command> {
      * its next event. So does every event at the memory limit, because a serialized record can be packed.
      */
     EntityRecord next(String id, ActiveEntity<Command> before, Object state, long[] times, long sequenceNr) {
+        EntityInstance<Command> instance = before.instance;
+        NumberedEvent change = instance.behavior().takeChange();
+        if (change != null) {
+            ReplayedState version = ReplayedState.after(
+                    Objects.requireNonNull(before.record), change, codec, () -> detachedInstance(id));
+            EntityRecord deferred = EntityRecord.of(version, times, sequenceNr);
+            boolean isReplayDue = version.events().size() >= instance.ownedSize / VALUES_PER_DEFERRED_EVENT
+                    && !instance.behavior().hasChanges();
+            put(
+                    id,
+                    new ActiveEntity<>(
+                            deferred, isReplayDue ? replay(instance, deferred, state) : state, instance, true));
+            return deferred;
+        }
         EntityRecord record = EntityRecord.of(before.instance.behavior().toSnapshot(state), times, sequenceNr);
         if (!before.hasChanged || isMemoryFull.getAsBoolean()) {
             passivate(record);
         }
-        put(id, new ActiveEntity<>(record, state, before.instance, true));
+        boolean isLarge =
+                before.hasChanged && instance.mayChangeInPlace() && guard.sizeOfChangedState() >= MIN_IN_PLACE_SIZE;
+        put(id, new ActiveEntity<>(record, isLarge ? own(instance, state) : state, instance, true));
         return record;
+    }
+
+    private EntityInstance<Command> detachedInstance(String id) {
+        EntityActor<Command> actor = new EntityActor<>(system, id, null);
+        return new EntityInstance<>(actor, behaviors.apply(actor), MutableStateCopier.ofEntities(codec));
+    }
+
+    /** Returns the copy of {@code state} to change in place, unless it turns out to be unsuitable. */
+    private Object own(EntityInstance<Command> instance, Object state) {
+        Object copy = instance.behavior().own(state);
+        instance.ownedSize = guard.sizeOfChangedState();
+        if (instance.ownedSize < MIN_IN_PLACE_SIZE) {
+            instance.behavior().disown();
+        }
+        return copy;
+    }
+
+    /** Continues with the state that the events alone lead to. */
+    private Object replay(EntityInstance<Command> instance, EntityRecord record, Object changed) {
+        if (!hasLoggedLostChange
+                && !record.hasStateOf(new EntityRecord(instance.behavior().toSnapshot(changed)), codec)) {
+            hasLoggedLostChange = true;
+            LOG.error(
+                    "The state of entity {} of {} differs from the result of its events, and is reloaded. Change a state only in the event handler, and keep that deterministic.",
+                    instance.actor().entityId(),
+                    key.name());
+        }
+        return own(instance, activateWith(instance, record).state);
     }
 
     /** Returns the record that replaces {@code record} when its timers are set. Does not activate the entity. */
@@ -239,7 +302,7 @@ final class ActiveEntityCache<Command> {
     private void passivate(EntityRecord record) {
         try {
             record.passivate(codec);
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException | RuntimeException e) {
             if (!hasLoggedPassivationFailure) {
                 hasLoggedPassivationFailure = true;
                 LOG.error(

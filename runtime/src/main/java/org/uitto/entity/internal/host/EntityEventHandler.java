@@ -117,8 +117,10 @@ final class EntityEventHandler<Command> {
             EntityTable entities, int slice, @Nullable EntityRecord record, EntityEvent event) {
         String id = event.entityId();
         if (event instanceof Happened happened) {
-            ActiveEntity<Command> before = active.activate(record, id);
-            Object after = stateAfter(before, happened);
+            Transition known = takeTransition(happened);
+            ActiveEntity<Command> before =
+                    known == null ? active.activate(record, id) : active.beforeProposed(record, id);
+            Object after = stateAfter(before, happened, known);
             return before.instance().isDeleted(after)
                     ? without(entities, slice, id, record)
                     : entities.with(
@@ -136,12 +138,13 @@ final class EntityEventHandler<Command> {
     }
 
     @SuppressWarnings("ReferenceEquality") // A miss only repeats the call of the event handler.
-    private Object stateAfter(ActiveEntity<Command> before, Happened event) {
-        Transition known = proposed.poll();
-        Object after = known != null
-                        && known.event() == event
-                        && known.instance() == before.instance()
-                        && known.before() == before.state()
+    private @Nullable Transition takeTransition(Happened event) {
+        Transition head = proposed.poll();
+        return head != null && head.event() == event ? head : null;
+    }
+
+    private Object stateAfter(ActiveEntity<Command> before, Happened event, @Nullable Transition known) {
+        Object after = known != null && known.instance() == before.instance() && known.before() == before.state()
                 ? known.after()
                 : before.instance().apply(before.state(), event.numbered());
         if (after == null

@@ -32,6 +32,9 @@ public final class EntityInstance<Command> {
     /** The term of the leadership that has created it for a command; 0 if it is passive. */
     long createdInTerm;
 
+    /** The number of values that its state had when it was last copied to be changed in place. */
+    long ownedSize;
+
     /** The last leadership term for which the initial signals were delivered. */
     private long signaledTerm;
 
@@ -52,6 +55,11 @@ public final class EntityInstance<Command> {
 
     boolean hasId(String entityId) {
         return actor.entityId().equals(entityId);
+    }
+
+    /** Returns whether nothing looks at a state once the next event has been applied to it. */
+    boolean mayChangeInPlace() {
+        return behavior.isPersistentBehavior() && timers == null && deletable == null;
     }
 
     boolean handlesStop() {

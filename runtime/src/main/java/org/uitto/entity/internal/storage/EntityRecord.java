@@ -20,7 +20,12 @@ public class EntityRecord {
     /** The deadlines of an entity without timers. */
     public static final long[] NO_TIMERS = {};
 
-    /** The state, or its {@link RestingValue serialized form}. */
+    /** A state that is computed when it is needed, on any thread. */
+    public interface Deferred {
+        Object compute();
+    }
+
+    /** The state, its {@link RestingValue serialized form}, or a {@link Deferred}. */
     private volatile Object form;
 
     /** The sequence number of the last event; 0 if that has none. */
@@ -67,7 +72,17 @@ public class EntityRecord {
 
     /** Returns the state, or its serialized form. */
     public final Object form() {
+        if (form instanceof Deferred deferred) {
+            Object state = deferred.compute();
+            form = state;
+            return state;
+        }
         return form;
+    }
+
+    /** Returns what will compute the state; null if that is not needed. */
+    public final @Nullable Deferred deferred() {
+        return form instanceof Deferred deferred ? deferred : null;
     }
 
     public final boolean isSerialized() {
@@ -95,24 +110,24 @@ public class EntityRecord {
 
     /** Returns the state, deserializing it if necessary. */
     public final Object state(KryoCodec codec) throws KryoSerializationException {
-        return valueOf(form, codec);
+        return valueOf(form(), codec);
     }
 
     /** Returns the length of the serialized state, serializing it if necessary. */
     public final int lengthBytes(KryoCodec codec) throws KryoSerializationException {
-        return bytesOf(form, codec).lengthBytes();
+        return bytesOf(form(), codec).lengthBytes();
     }
 
     /** Replaces the state by its serialized form. */
     public final void passivate(KryoCodec codec) throws KryoSerializationException {
         if (!isSerialized()) {
-            form = codec.rest(form);
+            form = codec.rest(form());
         }
     }
 
     /** Writes the state with its class. The bytes are the same for both forms. */
     final void writeState(Kryo kryo, Output output) {
-        Object now = form;
+        Object now = form();
         if (now instanceof RestingValue serialized) {
             serialized.write(kryo, output);
         } else {
@@ -126,10 +141,10 @@ public class EntityRecord {
     }
 
     /** Returns whether the states are equal, by their bytes or by {@code equals}. */
-    final boolean hasStateOf(EntityRecord other, KryoCodec codec) {
+    public final boolean hasStateOf(EntityRecord other, KryoCodec codec) {
         try {
-            return bytesOf(form, codec).hasBytesOf(bytesOf(other.form, codec))
-                    || valueOf(form, codec).equals(valueOf(other.form, codec));
+            return bytesOf(form(), codec).hasBytesOf(bytesOf(other.form(), codec))
+                    || valueOf(form(), codec).equals(valueOf(other.form(), codec));
         } catch (KryoSerializationException e) {
             return false;
         }

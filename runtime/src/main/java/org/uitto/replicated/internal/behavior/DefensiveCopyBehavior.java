@@ -99,6 +99,9 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
     private Predicate<State> isLast = state -> false;
     private @Nullable State empty;
 
+    /** The state that handlers may change in place, because nothing else refers to it. */
+    private @Nullable State owned;
+
     /** An immutable state with long persistent collections, which saves scanning them in its successors. */
     private @Nullable State scanned;
 
@@ -287,7 +290,30 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
         isLast = isLastState;
     }
 
+    /** Returns a copy of {@code state} that handlers get as it is, like the states that follow from it. */
+    State own(State state) {
+        State copy = state == null ? state : guard.copy(state, declared.state);
+        owned = copy;
+        return copy;
+    }
+
+    void disown() {
+        owned = null;
+    }
+
+    boolean owns(State state) {
+        return state != null && state == owned;
+    }
+
+    /** Returns a copy of an event or a reply, which may share mutable parts with an owned state. */
+    <T> T detach(T value) {
+        return guard.copyOfEvent(value, DeclaredType.UNKNOWN);
+    }
+
     private State forCall(State state, @Nullable Object message) {
+        if (owns(state)) {
+            return state;
+        }
         if (scanned != null && state != null && Immutability.follows(state, scanned)) {
             scanned = state;
             return state;
@@ -320,6 +346,11 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
     }
 
     private State apply(State state, Event event) {
+        if (owns(state)) {
+            State after = ownEventHandler.apply(state, guard.copyOfEvent(event, declared.event));
+            owned = after == empty ? null : after;
+            return after;
+        }
         if (isConstant(state)) {
             Optional<State> after = ChangeDetector.unlessChanged(
                     state,

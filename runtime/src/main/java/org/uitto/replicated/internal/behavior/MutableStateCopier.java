@@ -267,6 +267,11 @@ public final class MutableStateCopier {
         return isChangedInPlace;
     }
 
+    /** Returns the size of the last copy if handlers change states in place, and none has held an object twice; otherwise 0. */
+    public long sizeOfChangedState() {
+        return isChangedInPlace && listener == null && !hasSharedObjects() && lastImmutable == null ? lastSize : 0;
+    }
+
     /** Returns whether every call copies a large state. */
     boolean copiesLargeState() {
         return isChangedInPlace && isLarge;

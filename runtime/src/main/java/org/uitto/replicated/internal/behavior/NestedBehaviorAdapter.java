@@ -1,9 +1,11 @@
 package org.uitto.replicated.internal.behavior;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -60,6 +62,9 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     private final @Nullable StoredFormAdapter<Event, State> storedForm;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
     private boolean isApplying;
+
+    /** The events that have changed an {@linkplain #own owned} state, and that the host has not taken yet. */
+    private @Nullable Queue<NumberedEvent> changes;
 
     /** Wraps {@code behavior}, which must not be used elsewhere. */
     public NestedBehaviorAdapter(ReplicatedBehavior<Command, Event, State> behavior) {
@@ -141,6 +146,9 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     /** Returns the state after {@code event}. */
     @SuppressWarnings("unchecked")
     public State apply(State state, NumberedEvent event) {
+        if (changes != null && behavior.owns(state)) {
+            changes.add(event);
+        }
         if (storedForm == null) {
             return eventHandler.apply(state, (Event) event.event());
         }
@@ -150,6 +158,28 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
             after = eventHandler.apply(after, each);
         }
         return after;
+    }
+
+    /** Returns a copy of {@code state} that its handlers change in place from now on. The host must {@linkplain #takeChange take} each change. */
+    public State own(State state) {
+        changes = new ArrayDeque<>(1);
+        return behavior.own(state);
+    }
+
+    /** Removes and returns the oldest event that was applied in place; null if there is none. */
+    public @Nullable NumberedEvent takeChange() {
+        return changes == null ? null : changes.poll();
+    }
+
+    /** Returns whether the owned state has a change that was not taken, as after a rejected command. */
+    public boolean hasChanges() {
+        return changes != null && !changes.isEmpty();
+    }
+
+    /** Abandons the owned state. */
+    public void disown() {
+        changes = null;
+        behavior.disown();
     }
 
     /** Returns whether its event handler is running. */
@@ -191,7 +221,9 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         setSequenceNr(sequenceNr);
         Effect<Event, State> effect = commandHandler.apply(state, command);
         State after = state;
-        List<Event> own = Inside.events(effect);
+        List<Event> own = behavior.owns(state)
+                ? Inside.events(effect).stream().map(behavior::detach).toList()
+                : Inside.events(effect);
         List<WholeEvent> events = new ArrayList<>(own.size() + 1);
         for (Event event : own) {
             State before = host.isFinal(after) ? emptyState : after;
@@ -224,7 +256,8 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         } else if (step instanceof PostCommitSideEffect.Reply<State> reply) {
             return new PostCommitSideEffect.Reply<>(reply.replyTo(), hostState -> {
                 setSequenceNr(sequenceNr);
-                return reply.message().apply(after);
+                Object message = reply.message().apply(after);
+                return behavior.owns(after) ? behavior.detach(message) : message;
             });
         }
         return (PostCommitSideEffect<W>) step;

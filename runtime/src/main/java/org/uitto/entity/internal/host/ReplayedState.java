@@ -1,0 +1,42 @@
+package org.uitto.entity.internal.host;
+
+import java.util.function.Supplier;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.NumberedEvent;
+import scala.collection.SeqOps;
+import scala.collection.immutable.Vector;
+import scala.collection.immutable.Vector$;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * A version of a large mutable state, as an earlier version and the events since. The active entity changes its own copy in
+ * place, so a command costs no copy. A snapshot, or a command after a rejected one, replays the events. Immutable.
+ *
+ * @param instances creates an instance that shares nothing with the replica's thread
+ */
+record ReplayedState(
+        EntityRecord base, Vector<NumberedEvent> events, KryoCodec codec, Supplier<EntityInstance<?>> instances)
+        implements EntityRecord.Deferred {
+    /** Returns the version after {@code event}. */
+    @SuppressWarnings("unchecked") // Java cannot choose between the two appended methods of Vector itself.
+    static ReplayedState after(
+            EntityRecord before, NumberedEvent event, KryoCodec codec, Supplier<EntityInstance<?>> instances) {
+        ReplayedState earlier = before.deferred() instanceof ReplayedState replayed
+                ? replayed
+                : new ReplayedState(before, Vector$.MODULE$.empty(), codec, instances);
+        SeqOps<NumberedEvent, ?, ?> events = earlier.events;
+        return new ReplayedState(
+                earlier.base, (Vector<NumberedEvent>) events.appended(event), codec, earlier.instances);
+    }
+
+    @Override
+    public Object compute() {
+        var behavior = instances.get().behavior();
+        Object state = behavior.own(behavior.fromSnapshot(ActiveEntityCache.stateOf(base, codec)));
+        for (NumberedEvent event : CollectionConverters.asJava(events)) {
+            state = behavior.apply(state, event);
+        }
+        return behavior.toSnapshot(state);
+    }
+}

@@ -34,6 +34,7 @@ import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.CommandRouter;
@@ -244,6 +245,7 @@ class ArchitectureTest {
                     .and(not(belongToAnyOf(
                             NestedBehaviorAdapter.class,
                             Timer.class,
+                            PostCommitSideEffect.class,
                             BehaviorSerializabilityCheck.class,
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,

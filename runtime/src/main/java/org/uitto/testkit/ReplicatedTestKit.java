@@ -43,6 +43,8 @@ import org.uitto.testkit.KitSettings.HandlerChecks;
 public final class ReplicatedTestKit<Command, Event, State> {
     private static final List<String> SERIALIZATION = List.of(
             "uitto.kryo",
+            "pekko.cluster.sharding",
+            "pekko.persistence.typed.stash-capacity",
             "pekko.actor.serializers",
             "pekko.actor.serialization-bindings",
             "pekko.actor.serialization-identifiers");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.comparison.ScriptRun.Outcome;
 
 /**
@@ -38,6 +39,7 @@ class PekkoComparisonTest {
 
     private static Platform pekko;
     private static Platform uitto;
+    private static SagaProtocol.Starter pekkoSaga;
     private static List<Outcome> expected;
 
     @BeforeAll
@@ -46,6 +48,7 @@ class PekkoComparisonTest {
         SYSTEMS.put("pekko", pekko.node());
         uitto = Platform.startUitto(folder);
         SYSTEMS.put("leader", uitto.node());
+        pekkoSaga = Platform.sagaForPekko(folder);
         expected = ScriptRun.runAll(SCRIPTS, pekko, pekko.node(), pekko.node());
     }
 
@@ -64,6 +67,21 @@ class PekkoComparisonTest {
 
         for (int i = 0; i < SCRIPTS.size(); i++) {
             assertSameOutcome(SCRIPTS.get(i), expected.get(i), actual.get(i));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSagaThatUsesItsActorHasTheSameOutcome(SagaProtocol.Variant variant) {
+        SagaRun onPekko = new SagaRun(pekko.node(), pekkoSaga, variant);
+        SagaRun onUitto = new SagaRun(uitto.node(), new Saga.Access(), variant);
+        int variantCount = SagaProtocol.Variant.values().length;
+
+        for (int i = 0; i < Math.max(1, SCRIPTS.size() / 32); i++) {
+            long seed = Long.getLong("uitto.first-seed", 1)
+                    + (long) i * variantCount
+                    + List.of(SagaProtocol.Variant.values()).indexOf(variant);
+            assertIterableEquals(onPekko.run(seed), onUitto.run(seed), "seed " + seed);
         }
     }
 

@@ -46,6 +46,7 @@ record Platform(ActorSystem<Void> node, Protocol.Sharding sharding, String readJ
                 ConfigFactory.parseString("""
                 pekko.actor.provider = cluster
                 pekko.cluster { seed-nodes = ["pekko://comparison@127.0.0.1:%s"], jmx.enabled = off }
+                        pekko.cluster.sharding.distributed-data.durable.keys = []
                 """.formatted(port))
                         .withFallback(PersistenceTestKitPlugin.getInstance().config()));
         Protocol.Sharding sharding = new ScriptedEntity.Access();
@@ -83,6 +84,7 @@ record Platform(ActorSystem<Void> node, Protocol.Sharding sharding, String readJ
     private static ActorSystem<Void> startSystem(int port, Config settings) {
         StringBuilder common = new StringBuilder("""
                 pekko.actor.provider = remote
+                pekko.cluster.sharding.entity-restart-backoff = 100 ms
                 pekko.remote.artery { canonical { hostname = "127.0.0.1", port = %s }, bind.bind-timeout = 60 s }
                 """.formatted(port));
         List<String> types = Stream.of(Protocol.class, Script.class)
@@ -97,7 +99,8 @@ record Platform(ActorSystem<Void> node, Protocol.Sharding sharding, String readJ
         return ActorSystem.create(
                 Behaviors.empty(),
                 "comparison",
-                ConfigFactory.load(settings.withFallback(ConfigFactory.parseString(common.toString()))));
+                ConfigFactory.load(settings.withFallback(ConfigFactory.parseString(common.toString()))
+                        .withFallback(SagaProtocol.REGISTRATIONS)));
     }
 
     /** Changes the entity's imports as the migration guide describes, and compiles it under another name. */
@@ -108,6 +111,25 @@ record Platform(ActorSystem<Void> node, Protocol.Sharding sharding, String readJ
                         .replace("org.apache.pekko.persistence.typed.javadsl", "org.uitto.replicated")
                         .replace("org.apache.pekko.cluster.sharding.typed.javadsl", "org.uitto.entity")
                         .replace("ScriptedEntity", "PortedEntity"));
+        return compile(folder, ported, "PortedEntity$Access", Protocol.Sharding.class);
+    }
+
+    /** Changes the saga's imports to those of Pekko, and compiles it under another name. */
+    static SagaProtocol.Starter sagaForPekko(Path folder) throws IOException, ReflectiveOperationException {
+        Path ported = Files.writeString(
+                folder.resolve("PekkoSaga.java"),
+                Files.readString(SOURCE.resolveSibling("Saga.java"))
+                        .replace("org.uitto.replicated", "org.apache.pekko.persistence.typed.javadsl")
+                        .replaceAll(
+                                "org.uitto.entity(?=.(Sharding|ClusterShardingSettings|HashCode))",
+                                "org.apache.pekko.cluster.sharding.typed")
+                        .replace("org.uitto.entity", "org.apache.pekko.cluster.sharding.typed.javadsl")
+                        .replaceAll("\\bSaga\\b", "PekkoSaga"));
+        return compile(folder, ported, "PekkoSaga$Access", SagaProtocol.Starter.class);
+    }
+
+    private static <T> T compile(Path folder, Path ported, String name, Class<T> type)
+            throws IOException, ReflectiveOperationException {
         int exitCode = ToolProvider.getSystemJavaCompiler()
                 .run(
                         null,
@@ -119,10 +141,10 @@ record Platform(ActorSystem<Void> node, Protocol.Sharding sharding, String readJ
                         "-d",
                         folder.toString(),
                         ported.toString());
-        assertEquals(0, exitCode, SOURCE + " does not compile with Uitto's imports");
+        assertEquals(0, exitCode, name + " does not compile with the other platform's imports");
         return new URLClassLoader(new URL[] {folder.toUri().toURL()}, Platform.class.getClassLoader())
-                .loadClass(Platform.class.getPackageName() + ".PortedEntity$Access")
-                .asSubclass(Protocol.Sharding.class)
+                .loadClass(Platform.class.getPackageName() + "." + name)
+                .asSubclass(type)
                 .getConstructor()
                 .newInstance();
     }

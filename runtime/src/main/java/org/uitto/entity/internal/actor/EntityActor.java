@@ -307,4 +307,9 @@ public final class EntityActor<Command> {
         }
         home = null;
     }
+
+    @Override
+    public String toString() {
+        return "the actor of " + entityId;
+    }
 }

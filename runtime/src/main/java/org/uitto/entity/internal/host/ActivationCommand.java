@@ -10,8 +10,8 @@ import org.uitto.entity.internal.actor.EntityActor;
  * @param actor that of the intended activation; null to start one
  * @param message a {@link Step}, or what the actor has received
  */
-record ActivationCommand<Command>(String entityId, @Nullable EntityActor<?> actor, Object message)
-        implements EntityCommand<Command> {
+public record ActivationCommand<Command>(
+        String entityId, @Nullable EntityActor<?> actor, Object message) implements EntityCommand<Command> {
     enum Step {
         START,
 

@@ -131,6 +131,9 @@ final class Activations<Command> {
     /** Returns the entity for a command, which starts it if necessary. */
     ActiveEntity<Command> activate(EntityTable entities, @Nullable EntityRecord record, String id) {
         ActiveEntity<Command> entity = cache.activateOnLeader(record, id, term, home);
+        if (context.changes() != null && entity.instance().needsActivation()) {
+            context.changes().mayUseActor();
+        }
         if (entity.instance().needsActivation()
                 || definition.activation.stopMessage().isPresent()
                 || !entities.mailboxOf(id).stash().isEmpty()) {

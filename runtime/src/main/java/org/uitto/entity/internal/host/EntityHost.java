@@ -13,9 +13,12 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
@@ -101,7 +104,15 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
 
     @Override
     protected CommandHandler<EntityCommand<Command>, EntityEvent, EntityTable> commandHandler() {
-        return standalone()::handle;
+        return (entities, command) -> {
+            Effect<EntityEvent, EntityTable> effect = standalone().handle(entities, command);
+            if (Inside.steps(effect).stream().anyMatch(PostCommitSideEffect.Stash.class::isInstance)) {
+                throw new IllegalStateException(
+                        "An entity of " + key.name()
+                                + " stashes a command, but has no mailbox here. Test it with EventSourcedBehaviorTestKit, or give ReplicatedTestKit a model of your own.");
+            }
+            return effect;
+        };
     }
 
     @Override

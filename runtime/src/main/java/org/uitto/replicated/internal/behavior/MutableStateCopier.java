@@ -65,6 +65,9 @@ public final class MutableStateCopier {
 
         /** Reports that a command is rejected for such a change. */
         void refused(String reason);
+
+        /** Reports that the present command is for an entity that may use its actor, because it sees only committed states. */
+        default void mayUseActor() {}
     }
 
     private final long limit;

@@ -45,14 +45,17 @@ final class CommandBatchHandler<Command, Event, State> {
             for (var ready = session.pollReady(leadership.isOverloaded());
                     ready != null;
                     ready = session.pollReady(leadership.isOverloaded())) {
-                handle(leadership, session, ready.getValue(), ready.getKey());
+                if (!handle(leadership, session, ready.getValue(), ready.getKey()) && leadership.isBlocked(session)) {
+                    return;
+                }
             }
         } finally {
             codec.endBatch();
         }
     }
 
-    private void handle(
+    /** Returns false if a command has to wait in its session. */
+    private boolean handle(
             LeaderTermState<Command, Event, State> leadership,
             LeaderSession session,
             CommandBatch batch,
@@ -66,9 +69,10 @@ final class CommandBatchHandler<Command, Event, State> {
             Object command = decoded.commands().get((int) (number - firstNumber));
             if (!leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {
                 session.queue(number, batch);
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     /** Deserializes commands. An unreadable one is replaced by its {@link CodecException}. */

@@ -309,6 +309,10 @@ public final class LeaderTermState<Command, Event, State> {
         }
     }
 
+    public boolean isBlocked(LeaderSession session) {
+        return blockedSessions.contains(session);
+    }
+
     /** Removes and returns the sessions that may be able to continue. They take turns at being the first. */
     public List<LeaderSession> takeBlockedSessions() {
         if (blockedSessions.isEmpty()) {

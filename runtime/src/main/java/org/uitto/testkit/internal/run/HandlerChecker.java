@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.uitto.entity.internal.host.ActivationCommand;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
@@ -36,6 +37,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     private final IdentityHashMap<Object, TrackedState> known = new IdentityHashMap<>();
     private final Deque<Object> remembered = new ArrayDeque<>();
     private final List<Applied<Event, State>> applied = new ArrayList<>();
+    private boolean mayAct;
 
     /** A state's fingerprint when it was first seen, and where that was. */
     private record TrackedState(Fingerprint print, String source) {}
@@ -92,6 +94,11 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
             public void refused(String reason) {
                 report.accept(new DetectedBug(Kind.STATE_CHANGED, reason));
             }
+
+            @Override
+            public void mayUseActor() {
+                mayAct = true;
+            }
         };
     }
 
@@ -101,6 +108,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
         Fingerprint before = track(state, "it was given to the command handler for " + description);
         List<String> repliedBefore = replied.get();
         int scheduledBefore = scheduledCount.getAsInt();
+        mayAct = command instanceof ActivationCommand;
         try {
             return handler.apply(state, command);
         } finally {
@@ -206,7 +214,7 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     }
 
     private void requireNoSideEffect(String command, int scheduledBefore) {
-        if (scheduledCount.getAsInt() > scheduledBefore) {
+        if (!mayAct && scheduledCount.getAsInt() > scheduledBefore) {
             report.accept(
                     new DetectedBug(
                             Kind.SIDE_EFFECT_BEFORE_COMMIT,

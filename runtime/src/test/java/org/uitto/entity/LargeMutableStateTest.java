@@ -1,0 +1,133 @@
+package org.uitto.entity;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.EventSourcedBehavior;
+import org.uitto.replicated.Rehearsal;
+
+/** A large state is changed in place, but each of its versions stays what its events have made it. */
+class LargeMutableStateTest {
+    private static final int SIZE = 400;
+    private static final ActorTestKit KIT =
+            ActorTestKit.create(ConfigFactory.parseString("""
+        uitto.kryo.registrations {
+          "org.uitto.entity.LargeMutableStateTest$Post" = 1310
+          "org.uitto.entity.LargeMutableStateTest$Room" = 1311
+        }
+        """).withFallback(ConfigFactory.load()));
+
+    /** Adds numbers to the room. The event handler throws after it has added a negative one. */
+    record Post(List<Integer> numbers, ActorRef<List<Integer>> replyTo) implements KryoSerializable {}
+
+    static final class Room implements KryoSerializable {
+        final List<Integer> numbers = new ArrayList<>();
+    }
+
+    private final class Chat extends EventSourcedBehavior<Post, Integer, Room> {
+        Chat(String id) {
+            super(PersistenceId.of("Room", id));
+        }
+
+        @Override
+        public Room emptyState() {
+            return new Room();
+        }
+
+        @Override
+        public CommandHandler<Post, Integer, Room> commandHandler() {
+            return (room, post) -> {
+                given.add(room);
+                return Effect().persist(post.numbers()).thenReply(post.replyTo(), after -> after.numbers);
+            };
+        }
+
+        @Override
+        public EventHandler<Room, Integer> eventHandler() {
+            return (room, number) -> {
+                room.numbers.addAll(Collections.nCopies(room.numbers.isEmpty() ? SIZE : 1, number));
+                if (number < 0) {
+                    throw new IllegalArgumentException("negative");
+                }
+                return room;
+            };
+        }
+    }
+
+    private final Set<Room> given = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Entity<Post, ?> rooms =
+            Entity.of(EntityTypeKey.create(Post.class, "Room"), context -> new Chat(context.getEntityId()));
+    private final Rehearsal<EntityCommand<Post>, EntityEvent, Entities> leader =
+            Rehearsal.of(rooms.hostBehavior(KIT.system()));
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    private Rehearsal.Outcome<EntityEvent, Entities> post(Entities state, List<Integer> numbers) {
+        return leader.handle(state, new ShardingEnvelope<>("room", new Post(numbers, Rehearsal.asker())));
+    }
+
+    @Test
+    void mostCommandsGetNoCopy() {
+        Entities state = leader.emptyState();
+
+        for (int i = 0; i < 200; i++) {
+            state = post(state, List.of(i)).state();
+        }
+
+        assertTrue(given.size() < 10, given.size() + " copies");
+    }
+
+    @Test
+    void versionsAndRepliesSurviveLaterCommandsFailuresAndRollbacks() throws KryoSerializationException {
+        var follower = Rehearsal.of(rooms.hostBehavior(KIT.system()));
+        Random random = new Random(1);
+        var last = post(leader.emptyState(), List.of(0));
+        Entities replica = follower.apply(follower.emptyState(), last.events().get(0));
+        List<Integer> expected = new ArrayList<>(Collections.nCopies(SIZE, 0));
+
+        for (int i = 0; i < 200; i++) {
+            Entities before = last.state();
+            List<Integer> numbers =
+                    random.ints(random.nextInt(4), 0, 100).boxed().toList();
+            int fault = random.nextInt(20);
+            if (fault == 0) {
+                assertThrows(IllegalArgumentException.class, () -> post(before, List.of(1, -1)));
+            } else if (fault == 1) {
+                post(before, List.of(7)); // It is never committed.
+            }
+            var next = post(before, numbers);
+            assertEquals(expected, fault == 2 ? post(before, List.of()).reply() : last.reply());
+            expected.addAll(numbers);
+            last = next;
+            for (EntityEvent event : next.events()) {
+                replica = follower.apply(replica, event);
+            }
+        }
+
+        KryoCodec codec = KryoCodec.get(KIT.system());
+        assertArrayEquals(codec.toBytes(last.state()), codec.toBytes(replica));
+    }
+}

@@ -61,6 +61,10 @@ public final class SignalHandler<State> {
             cases.add(new Case<>(signal, handler));
         }
 
+        final void addFirst(Class<?> signal, BiConsumer<State, Signal> handler) {
+            cases.add(0, new Case<>(signal, handler));
+        }
+
         /** Builds a handler from the cases added so far. Other signals are ignored. */
         public SignalHandler<State> build() {
             return new SignalHandler<>(cases);

@@ -11,7 +11,8 @@ import org.apache.pekko.persistence.typed.RecoveryCompleted$;
 
 /**
  * Builds a {@link SignalHandler} for {@linkplain ReplicaSignal replica signals} and Pekko's signals. Of the latter, a single
- * actor receives {@code RecoveryCompleted}, and an entity also {@code PostStop}, {@code Terminated} and {@code ChildFailed}.
+ * actor receives {@code RecoveryCompleted}, and an entity also {@code PostStop}, {@code Terminated} and {@code ChildFailed}. As in Pekko, the
+ * last matching case handles a signal.
  */
 public final class SignalHandlerBuilder<State> extends SignalHandler.Builder<State> {
     private static final List<Signal> RECOVERY_SIGNALS =
@@ -39,6 +40,11 @@ public final class SignalHandlerBuilder<State> extends SignalHandler.Builder<Sta
         }
         super.onSignal(signal, handler);
         return this;
+    }
+
+    @Override
+    void add(Class<?> signal, BiConsumer<State, Signal> handler) {
+        addFirst(signal, handler);
     }
 
     /** Runs {@code handler} for each signal that equals {@code signal}, such as {@code RecoveryCompleted.instance()}. */

@@ -141,11 +141,11 @@ public final class Saga extends EventSourcedBehavior<Command, Progress, History>
                     work(history);
                 })
                 .onSignal(PostStop.instance(), history -> trace.accept("stopped " + history))
+                .onSignal(Terminated.class, (history, terminated) -> adapter.tell("terminated"))
                 .onSignal(
                         ChildFailed.class,
                         (history, failed) ->
                                 adapter.tell(String.valueOf(failed.getCause().getMessage())))
-                .onSignal(Terminated.class, (history, terminated) -> adapter.tell("terminated"))
                 .build();
     }
 

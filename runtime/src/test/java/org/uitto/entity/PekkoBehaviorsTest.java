@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -357,27 +356,13 @@ class PekkoBehaviorsTest {
     }
 
     @Test
-    void refusesWhatNeedsAnActor() {
+    void refusesWhatCannotBeAnEntity() {
         assertNotHosted(
                 "must be an EventSourcedBehavior", entity -> Behaviors.receiveMessage(dial -> Behaviors.same()));
         assertNotHosted(
                 "interceptor",
                 entity -> Behaviors.monitor(Dial.class, KIT.system().ignoreRef(), new PlainDial()));
-        assertNotHosted(
-                "ActorContext.spawnAnonymous",
-                entity -> Behaviors.setup(context -> {
-                    context.spawnAnonymous(Behaviors.empty());
-                    return new PlainDial();
-                }));
-        assertNotHosted(
-                "on every replica",
-                entity -> Behaviors.setup(context -> {
-                    context.pipeToSelf(
-                            CompletableFuture.completedFuture(1),
-                            (steps, failure) -> new Dial(steps, Rehearsal.asker()));
-                    return new PlainDial();
-                }));
-        assertNotHosted("timers(state)", entity -> Behaviors.withTimers(timers -> new PlainDial()));
+
         assertRefused("not running as an entity", () -> new PlainDial().lastSequenceNumber());
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.protocol;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.Address;
@@ -69,8 +70,17 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
         }
     }
 
-    /** Reports that the proxy of {@code session} has delivered the replies to all commands below {@code firstUnanswered}. */
-    record Acknowledgement(long session, long firstUnanswered) implements OfOnePhase {}
+    /**
+     * Reports that the proxy of {@code session} has delivered the replies to all commands below {@code firstUnanswered}.
+     *
+     * @param later the commands after that whose replies it has delivered too, by their distance from it; never changed
+     */
+    record Acknowledgement(long session, long firstUnanswered, BitSet later) implements OfOnePhase {
+        public boolean covers(long number) {
+            return number < firstUnanswered
+                    || (number - firstUnanswered < later.length() && later.get((int) (number - firstUnanswered)));
+        }
+    }
 
     /** Reports that the messages of the first {@code stepCount} side effects of {@code term} have reached {@code address}. Local only. */
     record Flushed(long term, Address address, long stepCount) implements OfOnePhase {}

@@ -28,6 +28,7 @@ final class Acknowledger {
     private CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
     private @Nullable RequestAcknowledgement latest;
     private long acknowledged;
+    private long completedCount;
 
     Acknowledger(ActorContext<?> context, CommandQueue commands) {
         this.context = context;
@@ -50,7 +51,9 @@ final class Acknowledger {
 
     /** Reports progress that the leader waits for. Called after commands may have left the queue. */
     void check() {
-        if (latest != null && acknowledged <= latest.number() && commands.firstUnanswered() > acknowledged) {
+        if (latest != null
+                && acknowledged <= latest.number()
+                && (commands.firstUnanswered() > acknowledged || commands.completedCount() != completedCount)) {
             acknowledge(latest);
         }
     }
@@ -64,6 +67,7 @@ final class Acknowledger {
 
     private void acknowledge(RequestAcknowledgement request) {
         acknowledged = commands.firstUnanswered();
+        completedCount = commands.completedCount();
 
         for (Address address : forwardedTo) {
             CompletableFuture<Boolean> flush = RemoteFlush.start(context, address)
@@ -71,7 +75,7 @@ final class Acknowledger {
             flushed = unreachable.contains(address) ? flushed : CompletableFuture.allOf(flushed, flush);
         }
         forwardedTo.clear();
-        Acknowledgement acknowledgement = new Acknowledgement(request.session(), acknowledged);
+        Acknowledgement acknowledgement = commands.acknowledgementFor(request.session());
         commands.leaderOf(request.term()).ifPresent(leader -> {
             var unused = flushed.thenRun(() -> leader.tell(acknowledgement));
         });

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.proxy;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -19,10 +21,12 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.Backoff;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Acknowledgement;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
@@ -64,6 +68,9 @@ final class CommandQueue {
 
     /** The results that wait for those of earlier commands, by number. */
     private final TreeMap<Long, EarlyResult> early = new TreeMap<>();
+
+    /** The numbers of the results that were passed on before those of earlier commands. */
+    private final TreeSet<Long> overtaking = new TreeSet<>();
 
     private Optional<Long> session = Optional.empty();
 
@@ -233,6 +240,19 @@ final class CommandQueue {
         return first;
     }
 
+    /** Returns which commands are complete. */
+    Acknowledgement acknowledgementFor(long ofSession) {
+        long first = firstUnanswered();
+        BitSet later = new BitSet();
+        overtaking.tailSet(first).forEach(number -> later.set((int) (number - first)));
+        return new Acknowledgement(ofSession, first, later);
+    }
+
+    /** Returns a count that grows with each command that is complete. */
+    long completedCount() {
+        return firstUnanswered() + overtaking.size();
+    }
+
     private long firstNumberWaiting() {
         return waiting.isEmpty() || !waiting.element().hasNumber()
                 ? nextNumber
@@ -289,10 +309,13 @@ final class CommandQueue {
             }
         }
         lastAnswered = null;
+        if (!overtaking.isEmpty()) {
+            overtaking.headSet(firstUnanswered()).clear();
+        }
         removeCompleted();
     }
 
-    /** Passes on the successful results that only commands for other entities delay. */
+    /** Passes on the results that only commands for other entities delay. Those refused by a split keep their order for the new group. */
     private void releaseResultsOfOtherEntities(BiConsumer<PendingCommand, CommandResult> onResult) {
         List<PendingCommand> numbered = new ArrayList<>(
                 waiting.stream().takeWhile(PendingCommand::hasNumber).toList());
@@ -305,10 +328,13 @@ final class CommandQueue {
             EarlyResult known = early.get(command.number());
             if (entity.isEmpty() || early.isEmpty()) {
                 return;
-            } else if (known == null || known.result() instanceof Failed || delayed.contains(entity.get())) {
+            } else if (known == null
+                    || (known.result() instanceof Failed failed && failed.code() == ErrorCode.SLICES_MOVED)
+                    || delayed.contains(entity.get())) {
                 delayed.add(entity.get());
             } else {
                 early.remove(command.number());
+                overtaking.add(command.number());
                 onResult.accept(command, known.result());
             }
         }

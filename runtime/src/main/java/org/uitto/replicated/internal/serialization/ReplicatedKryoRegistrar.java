@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.serialization;
 
+import java.util.BitSet;
 import java.util.Optional;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ActorRefSerializer;
@@ -166,8 +167,14 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 (output, acknowledgement) -> {
                     output.writeVarLong(acknowledgement.session(), true);
                     output.writeVarLong(acknowledgement.firstUnanswered(), true);
+                    byte[] later = acknowledgement.later().toByteArray();
+                    output.writeVarInt(later.length, true);
+                    output.writeBytes(later);
                 },
-                input -> new Acknowledgement(input.readVarLong(true), input.readVarLong(true)));
+                input -> new Acknowledgement(
+                        input.readVarLong(true),
+                        input.readVarLong(true),
+                        BitSet.valueOf(input.readBytes(input.readVarInt(true)))));
     }
 
     private static void addReads(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -34,6 +35,7 @@ public final class DeliveryTracker {
         long sent;
         private long requested;
         private long delivered;
+        private LongPredicate isDeliveredEarly = position -> false;
         private int silentChecks;
         private long received;
 
@@ -45,7 +47,9 @@ public final class DeliveryTracker {
 
         /** Returns whether the message at {@code position} has been delivered. If not, {@link #sendRequests} asks for it. */
         boolean hasDelivered(long position) {
-            if (position <= delivered || (silentChecks >= CHECKS_UNTIL_UNREACHABLE && !isRecent(position))) {
+            if (position <= delivered
+                    || isDeliveredEarly.test(position)
+                    || (silentChecks >= CHECKS_UNTIL_UNREACHABLE && !isRecent(position))) {
                 return true;
             }
             if (position > requested) {
@@ -172,6 +176,10 @@ public final class DeliveryTracker {
     /** Handles a proxy's acknowledgement. */
     public void onAcknowledged(ReplicaInput.Acknowledgement acknowledgement) {
         onDelivered(acknowledgement.session(), acknowledgement.firstUnanswered() - 1);
+        Path path = paths.get(acknowledgement.session());
+        if (path != null) {
+            path.isDeliveredEarly = acknowledgement::covers;
+        }
     }
 
     /** Handles the end of a flush. */

@@ -6,6 +6,7 @@ import static org.uitto.replicated.internal.replica.ReplicaHarness.SESSION;
 import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -140,7 +141,7 @@ class CommandOrderTest {
         harness.acknowledges = true;
         harness.sendNumbered(2, false, harness.say("deposit"));
         harness.proxy.expectMessage(TIMEOUT, new RequestAcknowledgement(1, SESSION, 1, false));
-        harness.replica.tell(new Acknowledgement(SESSION, 2));
+        harness.replica.tell(new Acknowledgement(SESSION, 2, new BitSet()));
         harness.committed(harness.proposed());
 
         harness.sendNumbered(1, false, withdraw);
@@ -158,7 +159,7 @@ class CommandOrderTest {
         harness.sendLocal(harness.recall(), grow);
         confirm(); // No proposal precedes it.
         assertEquals(1_201, harness.reply().length());
-        harness.replica.tell(new Acknowledgement(SESSION, 4));
+        harness.replica.tell(new Acknowledgement(SESSION, 4, new BitSet()));
 
         assertEquals(1, harness.proposed().payloads().count());
     }
@@ -184,7 +185,7 @@ class CommandOrderTest {
         harness.proxy.expectMessage(TIMEOUT, new RequestAcknowledgement(1, SESSION, 1, true));
         assertEquals(0, calls.get());
 
-        harness.replica.tell(new Acknowledgement(SESSION, 2));
+        harness.replica.tell(new Acknowledgement(SESSION, 2, new BitSet()));
 
         harness.awaitProcessed();
         assertEquals(1, calls.get());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
 import com.typesafe.config.ConfigFactory;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -237,7 +238,10 @@ class ReplicatedSerializationTest {
                         ascii("pekko://s@h:1/user/p~v4~v3#1") + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02"
                                 + "03" + "010203"),
                 Arguments.of(new ProxyInput.RequestAcknowledgement(5, 9, 300, true), 497, "05" + "09" + "ac02" + "01"),
-                Arguments.of(new ReplicaInput.Acknowledgement(9, 300), 498, "09" + "ac02"),
+                Arguments.of(
+                        new ReplicaInput.Acknowledgement(9, 300, BitSet.valueOf(new long[] {6})),
+                        498,
+                        "09" + "ac02" + "0106"),
                 Arguments.of(new GetReadIndex(ref(), 7), 157, REF + "07"),
                 Arguments.of(new ReadIndexReply(7, 300), 158, "07ac02"),
                 Arguments.of(

@@ -29,6 +29,8 @@ import scala.Option;
  * stored by the members, so a majority of them must call {@code init} or enable {@link Leases}.
  */
 public final class ShardedDaemonProcess implements Extension {
+    static final String LEASE_PREFIX = "uitto-daemon/";
+
     private static final Id ID = new Id();
     private static final int MAX_INSTANCES = 10_000;
     private static final String ROLES = "pekko.cluster.roles";
@@ -38,6 +40,7 @@ public final class ShardedDaemonProcess implements Extension {
 
     private ShardedDaemonProcess(ActorSystem<?> system) {
         this.system = system;
+        ProjectionManagementRelay.startIfNeeded(system);
     }
 
     /** Returns the extension of {@code system}. */
@@ -116,7 +119,7 @@ public final class ShardedDaemonProcess implements Extension {
         // A member hosts the lease registry even if it lacks the role.
         LeaseSet leases = new LeaseSet(
                 system,
-                "uitto-daemon/" + name,
+                LEASE_PREFIX + name,
                 numberOfInstances,
                 process.settings().leaseTimeout());
         if (!names.add(name)) {

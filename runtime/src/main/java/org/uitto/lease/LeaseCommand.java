@@ -10,9 +10,6 @@ sealed interface LeaseCommand extends KryoSerializable {
     /** Returns the name of the lease. */
     String lease();
 
-    /** Returns the requesting owner. */
-    LeaseOwner claim();
-
     /**
      * Acquires the lease. The reply is {@link LeaseReply.Held} or {@link LeaseReply.Taken}.
      *
@@ -47,4 +44,7 @@ sealed interface LeaseCommand extends KryoSerializable {
 
     /** Releases the lease if this or an earlier attempt holds it. The reply is {@link LeaseReply.NotHeld}. */
     record Release(String lease, LeaseOwner claim, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
+
+    /** Asks who holds the leases whose names start with {@code lease}. The reply is {@link LeaseReply.Owners}. It persists nothing. */
+    record GetOwners(String lease, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
 }

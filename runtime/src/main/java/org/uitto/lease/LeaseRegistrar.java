@@ -31,5 +31,7 @@ public final class LeaseRegistrar implements KryoRegistrar {
         registrations.register(FencingToken.class, 193);
         registrations.register(LeaseCommand.RenewShare.class, 194);
         registrations.register(LeaseReply.Share.class, 195);
+        registrations.register(LeaseCommand.GetOwners.class, 196);
+        registrations.register(LeaseReply.Owners.class, 197);
     }
 }

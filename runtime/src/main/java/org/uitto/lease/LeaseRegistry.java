@@ -130,6 +130,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
                 .onCommand(RenewShare.class, this::renewShare)
                 .onCommand(Release.class, this::release)
                 .onCommand(Fence.class, this::fence)
+                .onCommand(LeaseCommand.GetOwners.class, this::owners)
                 .build();
     }
 
@@ -197,6 +198,16 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         }
         return Effect()
                 .reply(command.replyTo(), allocator.share(command, renewed, free, heldCounts, clock.getAsLong()));
+    }
+
+    private Effect<LeaseEvent, State> owners(State state, LeaseCommand.GetOwners command) {
+        List<String> names = state.tenancies().entrySet().stream()
+                .filter(lease ->
+                        lease.getKey().startsWith(command.lease()) && !isExpired(lease.getKey(), lease.getValue()))
+                .map(lease -> lease.getValue().claim().owner())
+                .distinct()
+                .toList();
+        return Effect().reply(command.replyTo(), new LeaseReply.Owners(names));
     }
 
     /** Tokens need no event: only the present owner gets one, and the reply waits until this leader is confirmed. */

@@ -19,4 +19,7 @@ sealed interface LeaseReply extends KryoSerializable {
 
     /** Another owner holds the lease. */
     record Taken(String owner) implements LeaseReply {}
+
+    /** The owners of unexpired leases. */
+    record Owners(List<String> names) implements LeaseReply {}
 }

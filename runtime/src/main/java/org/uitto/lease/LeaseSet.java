@@ -49,6 +49,23 @@ public final class LeaseSet {
         this.owner = system.address() + "#" + Long.toHexString(session);
     }
 
+    /** Returns the addresses of the other actor systems that hold a lease of a set whose name starts with {@code prefix}. */
+    public static CompletionStage<List<String>> otherHolders(ActorSystem<?> system, String prefix, Duration timeout) {
+        CompletionStage<LeaseReply> reply = AskPattern.ask(
+                Leases.get(system).registry(),
+                replyTo -> new LeaseCommand.GetOwners(prefix, replyTo),
+                timeout,
+                system.scheduler());
+        return CompletionStageConverter.direct(reply)
+                .thenApply(owners -> ((LeaseReply.Owners) owners)
+                        .names().stream()
+                                .map(name -> name.replaceFirst("#.*", ""))
+                                .filter(address ->
+                                        !address.equals(system.address().toString()))
+                                .distinct()
+                                .toList());
+    }
+
     static String leaseName(String set, int number) {
         return set + "/" + number;
     }

@@ -23,6 +23,7 @@
     <module>persistence/test-support</module>
     <module>persistence</module>
     <module>runtime</module>
+    <module>runtime/scala</module>
     <module>samples/server</module>
     <module>samples/cli</module>
     <module>samples/redis</module>

@@ -2,6 +2,7 @@ package org.uitto.replicated;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.annotation.InternalApi;
@@ -95,6 +96,12 @@ public final class Inside {
     /** Returns a handler that passes the state through {@code mapping} for each signal that it handles. */
     public static <State> SignalHandler<State> withState(SignalHandler<State> handler, UnaryOperator<State> mapping) {
         return handler.withState(mapping);
+    }
+
+    /** Returns a handler that leaves a signal unhandled unless {@code condition} holds. */
+    public static <State> SignalHandler<State> onlyIf(
+            SignalHandler<State> handler, BiPredicate<State, Signal> condition) {
+        return handler.onlyIf(condition);
     }
 
     /** Returns the effective timers by key. */

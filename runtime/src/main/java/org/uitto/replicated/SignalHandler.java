@@ -3,6 +3,7 @@ package org.uitto.replicated;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.Signal;
 
@@ -12,7 +13,14 @@ public final class SignalHandler<State> {
 
     private final List<Case<State>> cases;
 
+    private final BiPredicate<State, Signal> condition;
+
     private SignalHandler(List<Case<State>> cases) {
+        this(cases, (state, signal) -> true);
+    }
+
+    private SignalHandler(List<Case<State>> cases, BiPredicate<State, Signal> condition) {
+        this.condition = condition;
         this.cases = List.copyOf(cases);
     }
 
@@ -23,16 +31,22 @@ public final class SignalHandler<State> {
 
     /** Returns a handler that passes the state through {@code mapping} before each case. */
     SignalHandler<State> withState(UnaryOperator<State> mapping) {
-        return new SignalHandler<>(cases.stream()
-                .map(each -> new Case<State>(
-                        each.signal(), (state, signal) -> each.handler().accept(mapping.apply(state), signal)))
-                .toList());
+        return new SignalHandler<>(
+                cases.stream()
+                        .map(each -> new Case<State>(
+                                each.signal(), (state, signal) -> each.handler().accept(mapping.apply(state), signal)))
+                        .toList(),
+                condition);
+    }
+
+    SignalHandler<State> onlyIf(BiPredicate<State, Signal> isHandled) {
+        return new SignalHandler<>(cases, isHandled);
     }
 
     /** Returns whether a case has matched. */
     boolean handle(State state, Signal signal) {
         for (Case<State> candidate : cases) {
-            if (candidate.signal().isInstance(signal)) {
+            if (candidate.signal().isInstance(signal) && condition.test(state, signal)) {
                 candidate.handler().accept(state, signal);
                 return true;
             }

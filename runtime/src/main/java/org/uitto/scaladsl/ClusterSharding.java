@@ -3,6 +3,7 @@ package org.uitto.scaladsl;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.RecipientRef;
+import org.uitto.entity.ClusterSharding.ShardCommand;
 import org.uitto.entity.EntityTypeKey;
 
 /** The entry point to entities for Scala. Thread-safe. */
@@ -34,5 +35,11 @@ public final class ClusterSharding {
     /** Returns the Java API, which also counts, lists, reads and deletes entities. */
     public org.uitto.entity.ClusterSharding asJava() {
         return delegate;
+    }
+
+    /** Creates the request for {@code EntityContext.shard} to passivate an entity. */
+    @SuppressWarnings("MethodName") // The name of Pekko's case class.
+    public static ShardCommand Passivate(ActorRef<?> entity) {
+        return new org.uitto.entity.ClusterSharding.Passivate<>(entity);
     }
 }

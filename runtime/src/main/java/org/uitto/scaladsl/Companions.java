@@ -1,8 +1,10 @@
 package org.uitto.scaladsl;
 
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.scaladsl.ActorContext;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.uitto.entity.ClusterSharding.ShardCommand;
 import scala.Function2;
 
 /**
@@ -81,6 +83,12 @@ public final class Companions {
         /** Returns the entry point of {@code system}. */
         public ClusterSharding apply(ActorSystem<?> system) {
             return org.uitto.scaladsl.ClusterSharding.apply(system);
+        }
+
+        /** Creates the request for {@code EntityContext.shard} to passivate an entity. */
+        @SuppressWarnings("MethodName") // The name of Pekko's case class.
+        public ShardCommand Passivate(ActorRef<?> self) {
+            return new org.uitto.entity.ClusterSharding.Passivate<>(self);
         }
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.EffectFactories;
 import scala.Function1;
 import scala.collection.immutable.Seq;
@@ -21,6 +22,12 @@ public class Effect<Event, State> {
 
     Effect(org.uitto.replicated.Effect<?, ?> delegate) {
         this.delegate = delegate;
+    }
+
+    /** Wraps an effect of the Java API, whose event type the caller has checked. Not for users. */
+    @InternalApi
+    public static <Event, State> Effect<Event, State> fromJava(org.uitto.replicated.Effect<?, State> effect) {
+        return new Effect<>(effect);
     }
 
     /** Replicates {@code event}. */
@@ -58,6 +65,16 @@ public class Effect<Event, State> {
         return new EmptyEffect<>(EffectFactories.instance().stop());
     }
 
+    /** Postpones the command until {@link #unstashAll()}. */
+    public static <Event, State> ReplyEffect<Event, State> stash() {
+        return new ReplyEffect<>(EffectFactories.instance().stash());
+    }
+
+    /** Persists nothing, and then handles the stashed commands. */
+    public static <Event, State> EmptyEffect<Event, State> unstashAll() {
+        return new EmptyEffect<>(EffectFactories.instance().unstashAll());
+    }
+
     /** Replies without persisting anything: {@code Effect.reply(replyTo)(message)}. */
     public static <Reply> ReplyWithMessage<Reply> reply(ActorRef<Reply> replyTo) {
         return new ReplyWithMessage<>(replyTo);
@@ -71,6 +88,11 @@ public class Effect<Event, State> {
     /** Replies after the commit, from the state after this command's events: {@code thenReply(replyTo)(state => message)}. */
     public final <Reply> ReplyFromState<Reply> thenReply(ActorRef<Reply> replyTo) {
         return new ReplyFromState<>(this, replyTo);
+    }
+
+    /** Handles the stashed commands after the commit. */
+    public <E, S> Effect<E, S> thenUnstashAll() {
+        return new Effect<>(delegate.thenUnstashAll());
     }
 
     /** Declares that the command deliberately has no reply. */

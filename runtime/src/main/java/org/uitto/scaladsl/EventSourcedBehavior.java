@@ -1,8 +1,12 @@
 package org.uitto.scaladsl;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.scaladsl.ActorContext;
 import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -18,6 +22,7 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.SignalHandler;
+import org.uitto.replicated.SignalHandlerBuilder;
 import org.uitto.replicated.Timers;
 import scala.Function1;
 import scala.Function2;
@@ -33,6 +38,9 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 public class EventSourcedBehavior<Command, Event, State>
         extends org.uitto.replicated.EventSourcedBehavior<Command, Event, State> implements Inside.OptionalTagger {
+    private static final List<Class<? extends Signal>> SIGNALS =
+            List.of(RecoveryCompleted.class, ReplicaSignal.LeadershipGained.class, PostStop.class, Terminated.class);
+
     private final State emptyState;
     private final Function2<State, Command, ? extends Effect<Event, State>> commandHandler;
     private final Function2<State, Event, State> eventHandler;
@@ -42,6 +50,8 @@ public class EventSourcedBehavior<Command, Event, State>
     private @Nullable EventAdapter<Event, ?> eventAdapter;
     private @Nullable SnapshotAdapter<State> snapshotAdapter;
     private @Nullable PartialFunction<Tuple2<State, Signal>, Object> signalHandler;
+    private @Nullable Integer stashCapacity;
+    private @Nullable Recovery recovery;
 
     /** Creates a behavior; see {@link CommandHandler} and {@link EventHandler} for the rules of the functions. */
     public EventSourcedBehavior(
@@ -64,6 +74,8 @@ public class EventSourcedBehavior<Command, Event, State>
         this.eventAdapter = original.eventAdapter;
         this.snapshotAdapter = original.snapshotAdapter;
         this.signalHandler = original.signalHandler;
+        this.stashCapacity = original.stashCapacity;
+        this.recovery = original.recovery;
     }
 
     /** A behavior whose command handler must reply. It is a class, so that Scala 3 accepts named arguments for it. */
@@ -110,7 +122,7 @@ public class EventSourcedBehavior<Command, Event, State>
         return copy;
     }
 
-    /** Sets the handler of Pekko's {@code RecoveryCompleted} and of {@link ReplicaSignal.LeadershipGained}. It gets no other signal. */
+    /** Sets the handler of Pekko's {@code RecoveryCompleted}, {@code PostStop}, {@code Terminated} and {@code ChildFailed}, and of {@link ReplicaSignal.LeadershipGained}. */
     public EventSourcedBehavior<Command, Event, State> receiveSignal(
             PartialFunction<Tuple2<State, Signal>, Object> signalHandler) {
         EventSourcedBehavior<Command, Event, State> copy = copy();
@@ -138,15 +150,22 @@ public class EventSourcedBehavior<Command, Event, State>
         return this;
     }
 
-    /** Has no effect; see {@link #recovery()}. */
+    /** Sets the {@link #recovery()}. */
     public EventSourcedBehavior<Command, Event, State> withRecovery(Recovery recovery) {
-        return this;
+        EventSourcedBehavior<Command, Event, State> copy = copy();
+        copy.recovery = recovery;
+        return copy;
     }
 
-    /** Has no effect; see {@link #recovery()}. */
+    @Override
+    public org.apache.pekko.persistence.typed.javadsl.Recovery recovery() {
+        return recovery == null ? super.recovery() : recovery.asJava();
+    }
+
+    /** Sets the snapshots that {@link #recovery()} may use. */
     public EventSourcedBehavior<Command, Event, State> withSnapshotSelectionCriteria(
             SnapshotSelectionCriteria selection) {
-        return this;
+        return withRecovery(Recovery.withSnapshotSelectionCriteria(selection));
     }
 
     /** Has no effect; see {@link #journalPluginId()}. */
@@ -159,9 +178,16 @@ public class EventSourcedBehavior<Command, Event, State>
         return this;
     }
 
-    /** Has no effect; see {@link #stashCapacity()}. */
+    /** Sets the {@link #stashCapacity()}. */
     public EventSourcedBehavior<Command, Event, State> withStashCapacity(int size) {
-        return this;
+        EventSourcedBehavior<Command, Event, State> copy = copy();
+        copy.stashCapacity = size;
+        return copy;
+    }
+
+    @Override
+    public Optional<Integer> stashCapacity() {
+        return Optional.ofNullable(stashCapacity);
     }
 
     /** Sets the {@link #eventAdapter()}. */
@@ -216,16 +242,16 @@ public class EventSourcedBehavior<Command, Event, State>
     @Override
     protected final SignalHandler<State> signalHandler() {
         PartialFunction<Tuple2<State, Signal>, Object> handler = signalHandler;
-        return handler == null
-                ? SignalHandler.empty()
-                : newSignalHandlerBuilder()
-                        .onSignal(
-                                RecoveryCompleted.class,
-                                (state, signal) -> handler.lift().apply(new Tuple2<>(state, signal)))
-                        .onSignal(
-                                ReplicaSignal.LeadershipGained.class,
-                                (state, signal) -> handler.lift().apply(new Tuple2<>(state, signal)))
-                        .build();
+        if (handler == null) {
+            return SignalHandler.empty();
+        }
+        SignalHandlerBuilder<State> builder = newSignalHandlerBuilder();
+        SIGNALS.forEach(type ->
+                builder.onSignal(type, (state, signal) -> handler.lift().apply(new Tuple2<>(state, signal))));
+        // An unhandled Terminated stops the entity.
+        return Inside.onlyIf(
+                builder.build(),
+                (state, signal) -> !(signal instanceof Terminated) || handler.isDefinedAt(new Tuple2<>(state, signal)));
     }
 
     EventSourcedBehavior<Command, Event, State> copy() {

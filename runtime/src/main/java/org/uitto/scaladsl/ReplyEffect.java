@@ -10,4 +10,9 @@ public final class ReplyEffect<Event, State> extends Effect<Event, State> {
     public <E, S> ReplyEffect<E, S> thenStop() {
         return new ReplyEffect<>(asJava().thenStop());
     }
+
+    @Override
+    public <E, S> ReplyEffect<E, S> thenUnstashAll() {
+        return new ReplyEffect<>(asJava().thenUnstashAll());
+    }
 }

@@ -122,6 +122,19 @@ object Shelf {
   // These only have to compile.
   def silent: List[ReplyEffect[Event, State]] =
     List(Effect.noReply(), Effect.unhandled.thenNoReply(), Effect.persist(Cleared).thenNoReply())
+  def stashing(replyTo: ActorRef[Int]): List[ReplyEffect[Event, State]] =
+    List(Effect.stash(), Effect.persist(Cleared).thenReply(replyTo)((_: State) => 0).thenUnstashAll())
+  def unstashing: List[Effect[Event, State]] = List(Effect.unstashAll(), Effect.persist(Cleared).thenUnstashAll())
+  def passivate(entity: EntityContext[Command], self: ActorRef[Command]): Unit = entity.shard ! ClusterSharding.Passivate(self)
+  // Overloads of these Java methods would keep Scala 2.13 from inferring the parameter types.
+  def askInJava(ref: EntityRef[Command], timeout: java.time.Duration): List[Any] = List(
+    ref.ask[Long](Count(_), timeout),
+    ref.ask((replyTo: ActorRef[Long]) => Count(replyTo), timeout),
+    ref.askWithStatus[Long](_ => Expire, timeout))
+  def effectsOfJava(effect: org.uitto.replicated.EffectBuilder[Event, State], replyTo: ActorRef[Int]): List[Any] = List(
+    effect.thenRun(() => replyTo ! 0),
+    effect.thenRun((state: State) => replyTo ! state.size),
+    effect.thenReply(replyTo, state => state.size))
   def plain: List[Effect[Event, State]] =
     List(Effect.unhandled(), Effect.stop(), Effect.persist(List(Added(1))), Effect.persist(Added(1), Cleared))
   def orElse(event: Option[Event]): Effect[Event, State] = event.map(Effect.persist[Event, State](_)).getOrElse(Effect.none())

@@ -1,0 +1,77 @@
+package org.uitto.entity
+
+import org.apache.pekko.actor.typed.{ActorRef, ActorSystem, Behavior, RecipientRef}
+import org.apache.pekko.pattern.StatusReply
+import org.apache.pekko.util.Timeout
+import org.uitto.{entity => javadsl}
+import scala.concurrent.Future
+import scala.jdk.DurationConverters._
+import scala.jdk.FutureConverters._
+
+/** Replaces `org.apache.pekko.cluster.sharding.typed.scaladsl`; see docs/guide/scala.md. */
+package object scaladsl {
+  type ClusterShardingSettings = javadsl.ClusterShardingSettings
+  type Entity[Command, E] = javadsl.Entity[Command, E]
+  type EntityContext[Command] = javadsl.EntityContext[Command]
+  type EntityTypeKey[Command] = javadsl.EntityTypeKey[Command]
+  type ShardingEnvelope[Command] = javadsl.ShardingEnvelope[Command]
+
+  /** A reference to an entity. It is the Java one without a wrapper, so that Kryo can serialize it. */
+  type EntityRef[-Command] <: RecipientRef[Command]
+
+  /** The methods of an `EntityRef`; see [[org.uitto.entity.EntityRef]]. */
+  implicit final class EntityRefOps[Command](private val ref: EntityRef[Command]) extends AnyVal {
+    def asJava: javadsl.EntityRef[Command] = ref.asInstanceOf[javadsl.EntityRef[Command]]
+
+    def entityId: String = asJava.entityId
+
+    def typeKey: EntityTypeKey[Command] = asJava.typeKey
+
+    def ask[Reply](command: ActorRef[Reply] => Command)(implicit timeout: Timeout): Future[Reply] =
+      asJava.ask[Reply](command(_), timeout.duration.toJava).asScala
+
+    def ?[Reply](command: ActorRef[Reply] => Command)(implicit timeout: Timeout): Future[Reply] = ask(command)
+
+    def askWithStatus[Reply](command: ActorRef[StatusReply[Reply]] => Command)(implicit timeout: Timeout): Future[Reply] =
+      asJava.askWithStatus[Reply](command(_), timeout.duration.toJava).asScala
+  }
+
+  object Entity {
+    def apply[Command](typeKey: EntityTypeKey[Command])(
+        createBehavior: EntityContext[Command] => Behavior[Command]): Entity[Command, ShardingEnvelope[Command]] =
+      org.uitto.scaladsl.Entity.apply(typeKey).apply(createBehavior)
+  }
+
+  object ClusterShardingSettings {
+    def apply(system: ActorSystem[_]): ClusterShardingSettings = javadsl.ClusterShardingSettings.create(system)
+  }
+
+  object StartEntity {
+    def apply[Command](entityId: String): ShardingEnvelope[Command] = javadsl.StartEntity.apply[Command](entityId)
+  }
+
+  object EntityTypeKey {
+    def apply[Command](name: String): EntityTypeKey[Command] = new EntityTypeKey(name)
+  }
+
+  object ShardingEnvelope {
+    def apply[Command](entityId: String, message: Command): ShardingEnvelope[Command] = new ShardingEnvelope(entityId, message)
+  }
+
+  /** The entry point to entities. `asJava` also counts and lists them. Thread-safe. */
+  final class ClusterSharding private (val asJava: javadsl.ClusterSharding) {
+    def init[Command, E](entity: Entity[Command, E]): ActorRef[E] = asJava.init(entity)
+
+    def entityRefFor[Command](typeKey: EntityTypeKey[Command], entityId: String): EntityRef[Command] =
+      asJava.entityRefFor(typeKey, entityId).asInstanceOf[EntityRef[Command]]
+  }
+
+  object ClusterSharding {
+    type ShardCommand = javadsl.ClusterSharding.ShardCommand
+    type Passivate[Command] = javadsl.ClusterSharding.Passivate[Command]
+
+    def apply(system: ActorSystem[_]): ClusterSharding = new ClusterSharding(javadsl.ClusterSharding.get(system))
+
+    def Passivate[Command](entity: ActorRef[Command]): Passivate[Command] = new Passivate(entity)
+  }
+}

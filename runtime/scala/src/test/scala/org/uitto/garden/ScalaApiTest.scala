@@ -1,0 +1,126 @@
+package org.uitto.garden
+
+import com.typesafe.config.ConfigFactory
+import java.net.{InetAddress, ServerSocket}
+import java.nio.file.Path
+import org.apache.pekko.actor.typed.{ActorRef, ActorSystem, Behavior, PostStop}
+import org.apache.pekko.actor.typed.scaladsl.Behaviors
+import org.apache.pekko.pattern.StatusReply
+import org.apache.pekko.persistence.typed.PersistenceId
+import org.apache.pekko.util.Timeout
+import org.junit.jupiter.api.{AfterEach, BeforeEach, Test}
+import org.junit.jupiter.api.Assertions.{assertEquals, assertThrows}
+import org.junit.jupiter.api.io.TempDir
+import org.uitto.entity.scaladsl.{ClusterSharding, Entity, EntityRef, EntityTypeKey}
+import org.uitto.internal.testing.OneNode
+import org.uitto.replicated.ReplicationException
+import org.uitto.replicated.scaladsl.{Effect, EventSourcedBehavior, ReplyEffect}
+import scala.concurrent.{Await, Future, Promise}
+import scala.concurrent.duration._
+import scala.util.Using
+
+/** An entity in the idioms of Pekko's scaladsl. */
+object Garden {
+  sealed trait Command
+  final case class Plant(names: List[String], replyTo: ActorRef[StatusReply[Int]]) extends Command
+  final case class Harvest(replyTo: ActorRef[String]) extends Command
+  final case class Order(name: String) extends Command
+  case object Idle extends Command
+  case object Hire extends Command
+
+  sealed trait Event
+  final case class Planted(name: String) extends Event
+  case object Harvested extends Event
+
+  type State = List[String]
+
+  def apply(id: String, shard: ActorRef[ClusterSharding.ShardCommand], stopped: Promise[State]): Behavior[Command] =
+    Behaviors.setup { context =>
+      Behaviors.withTimers { timers =>
+        val onCommand: EventSourcedBehavior.CommandHandler[Command, Event, State] = {
+          case (_, Plant(names, replyTo)) => plant(names, replyTo)
+          case (plants, Harvest(replyTo)) =>
+            plants.headOption.map(name => Effect.persist(Harvested).thenRun((_: State) => replyTo ! name)).getOrElse(Effect.stash())
+          case (_, Order(name)) =>
+            Effect.persist(Planted(name), Planted(name)).thenRun((_: State) => timers.startSingleTimer(Idle, 1.milli))
+          case (_, Hire) => Effect.none.thenRun(_ => context.watch(context.spawnAnonymous(Behaviors.setup[String](_ => Behaviors.stopped))))
+          case (_, Idle) => Effect.none.thenRun(_ => shard ! ClusterSharding.Passivate(context.self))
+        }
+        EventSourcedBehavior[Command, Event, State](PersistenceId("Garden", id), Nil, onCommand, onEvent)
+          .withStashCapacity(1)
+          .receiveSignal { case (plants, PostStop) => stopped.trySuccess(plants) }
+      }
+    }
+
+  private def plant(names: List[String], replyTo: ActorRef[StatusReply[Int]]): ReplyEffect[Event, State] =
+    if (names.isEmpty) Effect.reply(replyTo)(StatusReply.Error("No plants"))
+    else Effect.persist(names.map(Planted)).thenReply(replyTo)((plants: State) => StatusReply.Success(plants.size)).thenUnstashAll()
+
+  private def onEvent(plants: State, event: Event): State = event match {
+    case Planted(name) => plants :+ name
+    case Harvested     => plants.tail
+  }
+
+  // These only have to compile.
+  def orNone(name: Option[String]): Effect[Event, State] = name.map(n => Effect.persist[Planted, State](Planted(n))).getOrElse(Effect.none)
+  def inferred(replyTo: ActorRef[Int]): ReplyEffect[Event, State] = Effect.persist(Harvested).thenReply(replyTo)(_.size)
+  def narrow(ref: EntityRef[Command]): EntityRef[Order] = ref
+  def widened(name: Option[String]): org.uitto.scaladsl.Effect[Event, State] =
+    name
+      .map(n => org.uitto.scaladsl.Effect.persist(Planted(n)).thenRun((_: State) => ()))
+      .getOrElse(org.uitto.scaladsl.Effect.none[Event, State])
+  def widenedNone: org.uitto.scaladsl.Effect[Event, State] = org.uitto.scaladsl.Effect.none[Planted, State]
+}
+
+class ScalaApiTest {
+  private implicit val timeout: Timeout = 60.seconds
+  private val stopped = Promise[Garden.State]()
+  private var system: ActorSystem[Any] = _
+  private var garden: EntityRef[Garden.Command] = _
+
+  private def await[T](future: Future[T]): T = Await.result(future, timeout.duration)
+
+  @BeforeEach
+  def start(@TempDir folder: Path): Unit = {
+    val ids = List("Plant", "Harvest", "Order", "Idle$", "Hire$", "Planted", "Harvested$").zipWithIndex.map {
+      case (name, index) => s"""uitto.kryo.registrations."${Garden.getClass.getName}$name" = ${1000 + index}"""
+    }
+    val settings = ConfigFactory.parseString(("uitto { raft.bootstrap-delay = off, proxy.give-up-after = 60 s }" :: ids).mkString("\n"))
+    val port = Using.resource(new ServerSocket(0, 1, InetAddress.getLoopbackAddress))(_.getLocalPort)
+    system = ActorSystem[Any](Behaviors.empty, "garden", settings.withFallback(OneNode.settings(folder, port)))
+    val key = EntityTypeKey[Garden.Command]("Garden")
+    ClusterSharding(system).init(Entity(key)(context => Garden(context.entityId, context.shard, stopped)))
+    garden = ClusterSharding(system).entityRefFor(key, "north")
+  }
+
+  @AfterEach
+  def stop(): Unit = {
+    system.terminate()
+    await(system.whenTerminated)
+  }
+
+  @Test
+  def stashesUpToTheCapacity(): Unit = {
+    val stashed = garden.ask(Garden.Harvest(_))
+
+    assertThrows(classOf[ReplicationException], () => await(garden ? Garden.Harvest))
+    assertThrows(classOf[StatusReply.ErrorMessage], () => await(garden.askWithStatus[Int](Garden.Plant(Nil, _))))
+    assertEquals(2, await(garden.askWithStatus[Int](Garden.Plant(List("leek", "kale"), _))))
+    assertEquals("leek", await(stashed))
+  }
+
+  @Test
+  def passivatesAfterATimer(): Unit = {
+    garden ! Garden.Order("pea")
+
+    assertEquals(List("pea", "pea"), await(stopped.future))
+    assertEquals("pea", await(garden.ask(Garden.Harvest(_))))
+  }
+
+  @Test
+  def stopsForAnUnhandledTerminated(): Unit = {
+    garden ! Garden.Hire
+
+    assertEquals(Nil, await(stopped.future))
+  }
+}

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
+import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
@@ -72,14 +73,16 @@ public final class ClusterSharding implements Extension {
      * returns the reference.
      *
      * @return a reference that accepts commands for all entities of the type
-     * @throws IllegalArgumentException if their behavior cannot be created, or another type has the same name
+     * @throws IllegalArgumentException if their behavior cannot be an entity, or another type has the same name
      * @throws org.apache.pekko.ConfigurationException if their declared event or state types cannot be serialized
      */
     public <Command, E> ActorRef<E> init(Entity<Command, E> entity) {
         EntityTypeKey<Command> key = entity.typeKey();
         Raft raft = Raft.get(system);
+        EntityInspector<Command> inspector = entity.inspect(system);
         if (raft.node().isPresent()) {
-            List<Class<?>> classes = entity.hostedClasses(system);
+            List<Class<?>> classes = inspector.hostedClasses();
+            inspector.logIfUninspected();
             HostedEntityType<Command> type = new HostedEntityType<>(entity, groupsOf(key));
             List<Class<?>> earlier = hosted.putIfAbsent(key.name(), classes);
             if (earlier != null && !earlier.equals(classes)) {
@@ -88,7 +91,7 @@ public final class ClusterSharding implements Extension {
                         + classes.get(0).getName() + ": give one of them another name.");
             }
             hostedTypes.computeIfAbsent(key.name(), name -> type).start(earlier == null);
-            List<String> ignored = entity.ignoredOptions(system);
+            List<String> ignored = entity.ignoredOptions(inspector);
             if (!ignored.isEmpty()) {
                 system.log()
                         .info(
@@ -97,8 +100,11 @@ public final class ClusterSharding implements Extension {
                                 String.join(", ", ignored));
             }
         }
-        addType(entity.info(system));
-        return groupsOf(key).host().unsafeUpcast().narrow();
+        addType(inspector.info(raft.node().isPresent()));
+        EntityTypeRouter router = groupsOf(key);
+        return entity.extractor()
+                .map(router::host)
+                .orElseGet(() -> router.host().unsafeUpcast().narrow());
     }
 
     private synchronized void addType(EntityTypeInfo type) {

@@ -6,25 +6,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.Terminated;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.actor.EntityActorContext;
 import org.uitto.entity.internal.host.EntityHost;
 import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.storage.EntityTable;
-import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /**
@@ -38,18 +36,13 @@ public final class Entity<Command, E> {
     private static final String GROUPS = "uitto.entities.groups";
     private static final int MAX_GROUPS = 128;
 
-    /**
-     * Ids with which a sample behavior is created for validation. A factory that parses its ids usually accepts one of
-     * them.
-     */
-    private static final List<String> PLACEHOLDER_IDS = List.of("-", "0", new UUID(0, 0).toString());
-
-    /** Ids that reveal a factory which changes the case of an id, or encodes or decodes it, for the persistence id. */
-    private static final List<String> CONVERTIBLE_IDS = List.of("Aa", "a-_.:/ %20a");
-
     /** The signals that an entity receives when it is activated. The others concern replicas. */
-    private static final Set<Class<?>> DELIVERED_SIGNALS =
-            Set.of(ReplicaSignal.RecoveryCompleted.class, ReplicaSignal.LeadershipGained.class);
+    private static final Set<Class<?>> DELIVERED_SIGNALS = Set.of(
+            ReplicaSignal.RecoveryCompleted.class,
+            ReplicaSignal.LeadershipGained.class,
+            PostStop.class,
+            Terminated.class,
+            ChildFailed.class);
 
     private final EntityTypeKey<Command> typeKey;
     private final Function<EntityContext<Command>, ? extends Behavior<Command>> factory;
@@ -60,12 +53,16 @@ public final class Entity<Command, E> {
 
     private final Optional<Command> stopMessage;
     private final Optional<ClusterShardingSettings> settings;
+    private final @Nullable String exampleId;
+    private final @Nullable ShardingMessageExtractor<E, Command> extractor;
 
     private Entity(
             EntityTypeKey<Command> typeKey,
             Function<EntityContext<Command>, ? extends Behavior<Command>> factory,
             List<String> ignoredOptions,
             OptionalInt groups,
+            @Nullable String exampleId,
+            @Nullable ShardingMessageExtractor<E, Command> extractor,
             Optional<Command> stopMessage,
             Optional<ClusterShardingSettings> settings) {
         this.stopMessage = stopMessage;
@@ -74,17 +71,21 @@ public final class Entity<Command, E> {
         this.factory = factory;
         this.ignoredOptions = List.copyOf(ignoredOptions);
         this.groups = groups;
+        this.exampleId = exampleId;
+        this.extractor = extractor;
     }
 
     /**
      * Defines an entity type.
      *
      * @param factory creates the behavior of an entity each time it is activated. It is also called with a placeholder
-     *     id such as "-" or "0" to inspect the behavior; that instance never receives a command. It returns a {@link ReplicatedBehavior}, which may be inside {@code Behaviors.setup} or {@code Behaviors.supervise}
+     *     id such as "-" or "0" to inspect the behavior, and may throw for it; that instance never receives a command.
+     *     It returns a {@link ReplicatedBehavior}, which may be inside {@code Behaviors.setup} or {@code Behaviors.supervise}
      */
     public static <Command> Entity<Command, ShardingEnvelope<Command>> of(
             EntityTypeKey<Command> typeKey, Function<EntityContext<Command>, ? extends Behavior<Command>> factory) {
-        return new Entity<>(typeKey, factory, List.of(), OptionalInt.empty(), Optional.empty(), Optional.empty());
+        return new Entity<>(
+                typeKey, factory, List.of(), OptionalInt.empty(), null, null, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -99,17 +100,39 @@ public final class Entity<Command, E> {
             throw new IllegalArgumentException("Entity type " + typeKey.name() + " cannot have " + count
                     + " groups: specify a number from 1 to " + MAX_GROUPS);
         }
-        return new Entity<>(typeKey, factory, ignoredOptions, OptionalInt.of(count), stopMessage, settings);
+        return new Entity<>(
+                typeKey, factory, ignoredOptions, OptionalInt.of(count), exampleId, extractor, stopMessage, settings);
+    }
+
+    /**
+     * Returns a copy whose behavior is inspected with {@code entityId} instead of placeholder ids. If the factory parses its ids, this
+     * lets {@code init} check its classes and makes queries cheaper. No entity is created. Must be the same on every node.
+     */
+    public Entity<Command, E> withExampleId(String entityId) {
+        ShardingEnvelope.checkId(entityId);
+        return new Entity<>(typeKey, factory, ignoredOptions, groups, entityId, extractor, stopMessage, settings);
+    }
+
+    /** Returns a copy for which {@link ClusterSharding#init} returns a reference that accepts the messages of {@code newExtractor}. */
+    public <Envelope> Entity<Command, Envelope> withMessageExtractor(
+            ShardingMessageExtractor<Envelope, Command> newExtractor) {
+        return new Entity<>(typeKey, factory, ignoredOptions, groups, exampleId, newExtractor, stopMessage, settings);
+    }
+
+    Optional<ShardingMessageExtractor<E, Command>> extractor() {
+        return Optional.ofNullable(extractor);
     }
 
     /** Returns a copy whose entities receive {@code message} when they are passivated, and then stop themselves. */
     public Entity<Command, E> withStopMessage(Command message) {
-        return new Entity<>(typeKey, factory, ignoredOptions, groups, Optional.of(message), settings);
+        return new Entity<>(
+                typeKey, factory, ignoredOptions, groups, exampleId, extractor, Optional.of(message), settings);
     }
 
     /** Returns a copy with {@code own} in place of the configured settings. */
     public Entity<Command, E> withSettings(ClusterShardingSettings own) {
-        return new Entity<>(typeKey, factory, ignoredOptions, groups, stopMessage, Optional.of(own));
+        return new Entity<>(
+                typeKey, factory, ignoredOptions, groups, exampleId, extractor, stopMessage, Optional.of(own));
     }
 
     /** Has no effect, because all members host all entities. Exists for source compatibility with Pekko. */
@@ -128,7 +151,7 @@ public final class Entity<Command, E> {
     private Entity<Command, E> ignoring(String option) {
         List<String> all = new ArrayList<>(ignoredOptions);
         all.add(option);
-        return new Entity<>(typeKey, factory, all, groups, stopMessage, settings);
+        return new Entity<>(typeKey, factory, all, groups, exampleId, extractor, stopMessage, settings);
     }
 
     EntityTypeKey<Command> typeKey() {
@@ -158,12 +181,12 @@ public final class Entity<Command, E> {
     }
 
     /** Returns the options and signal handlers that have no effect. */
-    List<String> ignoredOptions(ActorSystem<?> system) {
+    List<String> ignoredOptions(EntityInspector<Command> inspector) {
         List<String> all = new ArrayList<>(ignoredOptions);
-        new NestedBehaviorAdapter<>(example(system))
-                .signals().stream()
-                        .filter(signal -> !DELIVERED_SIGNALS.contains(signal))
-                        .forEach(signal -> all.add("the handler of " + signal.getSimpleName()));
+        inspector.example().stream()
+                .flatMap(example -> new NestedBehaviorAdapter<>(example).signals().stream())
+                .filter(signal -> !DELIVERED_SIGNALS.contains(signal))
+                .forEach(signal -> all.add("the handler of " + signal.getSimpleName()));
         return all;
     }
 
@@ -171,7 +194,7 @@ public final class Entity<Command, E> {
      * Returns one replicated behavior that hosts all entities of this type, for {@code ReplicatedTestKit.in}. It uses a
      * single group, regardless of the configured number.
      *
-     * @throws IllegalArgumentException if the factory cannot create a behavior
+     * @throws IllegalArgumentException if the behavior cannot be an entity
      * @throws ConfigurationException if the declared event or state types cannot be serialized
      */
     @SuppressWarnings("unchecked") // All Entities are an EntityTable.
@@ -189,102 +212,19 @@ public final class Entity<Command, E> {
     /** Returns the behavior that hosts the entities of one group. Throws the same exceptions as {@link #hostBehavior}. */
     ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable> host(
             ActorSystem<?> system, EntityHostParameters setup) {
+        EntityInspector<Command> inspector = inspect(system);
         return new EntityHost<>(
                 system,
                 typeKey,
-                this::behavior,
+                actor -> inspector.requireSerializable(behavior(actor)),
                 settings.orElseGet(() -> ClusterShardingSettings.create(system)).forEntities(stopMessage),
-                hostedClasses(system),
-                thirdVersionReason(system),
+                inspector,
                 cacheSize(system.settings().config()),
                 setup);
     }
 
-    /** Returns the classes of the behavior and of its empty state. Throws the same exceptions as {@link #hostBehavior}. */
-    List<Class<?>> hostedClasses(ActorSystem<?> system) {
-        ReplicatedBehavior<Command, ?, ?> example = example(system);
-        Object emptyState = storedEmptyState(new NestedBehaviorAdapter<>(example));
-        missing(system, example, emptyState).ifPresent(missing -> {
-            throw new ConfigurationException("uitto.kryo.registrations: the commands, events or states of entity type "
-                    + typeKey.name() + " cannot be serialized. " + missing);
-        });
-        return emptyState == null ? List.of(example.getClass()) : List.of(example.getClass(), emptyState.getClass());
-    }
-
-    /** Returns why the entities need protocol version 3; empty if they do not. */
-    private Optional<String> thirdVersionReason(ActorSystem<?> system) {
-        ReplicatedBehavior<Command, ?, ?> example = example(system);
-        return example instanceof PersistentBehavior
-                ? Optional.of("it stores sequence numbers and tags with its events")
-                : BehaviorSerializabilityCheck.needsThirdVersion(system, example);
-    }
-
-    private static <State> @Nullable Object storedEmptyState(NestedBehaviorAdapter<?, ?, State> behavior) {
-        return behavior.emptyState() == null ? null : behavior.toSnapshot(behavior.emptyState());
-    }
-
-    /** Inspects the behavior for the read journal. Assumes the defaults if it cannot be created in this system, which need not host it. */
-    EntityTypeInfo info(ActorSystem<?> system) {
-        for (String id : PLACEHOLDER_IDS) {
-            try {
-                ReplicatedBehavior<Command, ?, ?> example = behavior(system, id);
-                String persistenceId = persistenceIdOf(example, id);
-                Optional<String> prefix = persistenceId.endsWith(id)
-                        ? Optional.of(persistenceId.substring(0, persistenceId.length() - id.length()))
-                        : Optional.empty();
-                return new EntityTypeInfo(
-                        typeKey,
-                        NestedBehaviorAdapter.hasTags(example),
-                        example instanceof PersistentBehavior
-                                ? prefix.filter(text -> precedesUnchangedIds(system, text))
-                                : prefix,
-                        persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|'))));
-            } catch (Throwable e) {
-                system.log()
-                        .debug("Cannot inspect entity type {}", typeKey.name(), ApplicationExceptionPolicy.contain(e));
-            }
-        }
-        return new EntityTypeInfo(typeKey, false, Optional.of(typeKey.persistenceIdOf("")), typeKey.name());
-    }
-
-    private String persistenceIdOf(ReplicatedBehavior<Command, ?, ?> behavior, String id) {
-        return behavior instanceof PersistentBehavior<?, ?, ?> persistent
-                ? persistent.persistenceId().id()
-                : typeKey.persistenceIdOf(id);
-    }
-
-    private boolean precedesUnchangedIds(ActorSystem<?> system, String prefix) {
-        for (String id : CONVERTIBLE_IDS) {
-            try {
-                if (!persistenceIdOf(behavior(system, id), id).equals(prefix + id)) {
-                    return false;
-                }
-            } catch (Throwable e) {
-                system.log()
-                        .debug(
-                                "Entity type {} rejects the id {}",
-                                typeKey.name(),
-                                id,
-                                ApplicationExceptionPolicy.contain(e));
-            }
-        }
-        return true;
-    }
-
-    private ReplicatedBehavior<Command, ?, ?> example(ActorSystem<?> system) {
-        List<Throwable> failures = new ArrayList<>();
-        for (String id : PLACEHOLDER_IDS) {
-            try {
-                return behavior(system, id);
-            } catch (Throwable e) {
-                failures.add(ApplicationExceptionPolicy.contain(e));
-            }
-        }
-        RuntimeException refusal = new IllegalArgumentException(
-                "The factory of " + typeKey.name() + " failed for all of the placeholder ids " + PLACEHOLDER_IDS
-                        + ", which are used to inspect its behavior. The first failure: " + failures.get(0));
-        failures.forEach(refusal::addSuppressed);
-        throw refusal;
+    EntityInspector<Command> inspect(ActorSystem<?> system) {
+        return new EntityInspector<>(system, typeKey, id -> behavior(system, id), exampleId);
     }
 
     private static int cacheSize(Config settings) {
@@ -303,19 +243,5 @@ public final class Entity<Command, E> {
 
     private ReplicatedBehavior<Command, ?, ?> behavior(EntityActor<Command> actor) {
         return EntityActorContext.unwrap(factory.apply(new EntityContext<>(typeKey, actor)), actor);
-    }
-
-    private static Optional<String> missing(
-            ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> example, @Nullable Object emptyState) {
-        Optional<String> missing = NestedBehaviorAdapter.missingClasses(system, example);
-        if (missing.isPresent() || emptyState == null) {
-            return missing;
-        }
-        try {
-            KryoCodec.get(system).rest(emptyState);
-            return Optional.empty();
-        } catch (KryoSerializationException e) {
-            return Optional.ofNullable(e.getMessage());
-        }
     }
 }

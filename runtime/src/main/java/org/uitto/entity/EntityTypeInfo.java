@@ -11,4 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param entityType the text before the first "|" of its persistence ids, by which queries by slices name it
  */
 @InternalApi
-public record EntityTypeInfo(EntityTypeKey<?> key, boolean hasTags, Optional<String> idPrefix, String entityType) {}
+public record EntityTypeInfo(EntityTypeKey<?> key, boolean hasTags, Optional<String> idPrefix, String entityType) {
+    /** The {@link #entityType} of a type whose persistence ids are known only from its events. */
+    public static final String UNKNOWN = "|";
+}

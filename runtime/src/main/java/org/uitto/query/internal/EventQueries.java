@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.Persistence;
@@ -138,23 +139,31 @@ public final class EventQueries {
                     "Invalid slice range " + minSlice + " to " + maxSlice + ": slices go from 0 to " + LAST_SLICE);
         }
         return deferred(() -> {
-            EntityTypeInfo type = typeNamed(entityType);
-            // Entities are placed by the slice of their default persistence id; other ids are in all groups.
-            int first = hasDefaultIds(type) ? minSlice : 0;
-            int last = hasDefaultIds(type) ? maxSlice : LAST_SLICE;
             OffsetLengthCheck check =
                     lengthCheck("slices " + minSlice + " to " + maxSlice + " of " + entityType, start);
             SliceReader reader = reader(mode, check::eventsBySlices);
-            Source<Stored, NotUsed> stored = read(reader, type.key(), first, last, start, event -> {
-                int slice = slices().sliceForPersistenceId(event.persistenceId(type.key()));
-                return slice >= minSlice && slice <= maxSlice;
-            });
+            Source<Stored, NotUsed> stored = Source.from(typesNamed(entityType))
+                    .flatMapMerge(Integer.MAX_VALUE, type -> {
+                        // Entities are placed by the slice of their default persistence id; other ids are in all
+                        // groups.
+                        int first = hasDefaultIds(type) ? minSlice : 0;
+                        int last = hasDefaultIds(type) ? maxSlice : LAST_SLICE;
+                        boolean isNamed = type.entityType().equals(entityType)
+                                || type.key().name().equals(entityType);
+                        return read(reader, type.key(), first, last, start, event -> {
+                            String id = event.persistenceId(type.key());
+                            int slice = slices().sliceForPersistenceId(id);
+                            return slice >= minSlice
+                                    && slice <= maxSlice
+                                    && (isNamed || id.startsWith(entityType + "|"));
+                        });
+                    });
             return withOffsets(stored, start).map(envelope -> typed(envelope, entityType));
         });
     }
 
-    /** Finds a type by the entity type of its persistence ids, or else by the name of its key. */
-    private EntityTypeInfo typeNamed(String entityType) {
+    /** Finds a type by the entity type of its persistence ids, or else by the name of its key. Failing that, any type with unknown ids may be meant. */
+    private List<EntityTypeInfo> typesNamed(String entityType) {
         List<EntityTypeInfo> matching = types.known(type -> type.entityType().equals(entityType));
         if (matching.size() > 1) {
             throw new IllegalStateException(
@@ -162,11 +171,13 @@ public final class EventQueries {
                             + matching.stream().map(type -> type.key().name()).toList()
                             + " all use this name in their persistence ids. Give each its own name in PersistenceId.of, or query by tag.");
         }
-        return matching.stream()
+        return Stream.of(
+                        matching,
+                        types.known(type -> type.key().name().equals(entityType)),
+                        types.known(type -> type.entityType().equals(EntityTypeInfo.UNKNOWN)))
+                .filter(found -> !found.isEmpty())
                 .findFirst()
-                .or(() -> types.known(type -> type.key().name().equals(entityType)).stream()
-                        .findFirst())
-                .orElseGet(() -> EntityTypes.withDefaults(entityType));
+                .orElseGet(() -> List.of(EntityTypes.withDefaults(entityType)));
     }
 
     private static boolean hasDefaultIds(EntityTypeInfo type) {

@@ -81,13 +81,13 @@ public final class EntityActorContext<Command> implements InvocationHandler {
         while (started instanceof InterceptorImpl<?, ?> intercepted) {
             String interceptor = intercepted.interceptor().getClass().getName();
             if (!DISPENSABLE.matcher(interceptor).matches()) {
-                throw new IllegalArgumentException(
+                throw new UnsupportedBehaviorException(
                         "An entity cannot run inside the interceptor " + interceptor + "." + GUIDE);
             }
             started = intercepted.nestedBehavior();
         }
         if (handler.collected == null) {
-            throw new IllegalArgumentException(
+            throw new UnsupportedBehaviorException(
                     "An entity must be an EventSourcedBehavior, a DurableStateBehavior or a ReplicatedBehavior from org.uitto.replicated, but the factory returned "
                             + started.getClass().getName() + "." + GUIDE);
         }

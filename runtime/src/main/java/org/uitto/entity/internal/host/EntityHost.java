@@ -32,6 +32,7 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
     final EntityTypeKey<Command> key;
     final Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors;
     final ActivationSettings<Command> activation;
+    final EntityInspector<Command> inspector;
     final List<Class<?>> hostedClasses;
     final Optional<String> thirdVersionReason;
     final int maxActiveCount;
@@ -41,7 +42,6 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
 
     /**
      * @param behaviors creates the behavior of an entity for its actor
-     * @param thirdVersionReason why the entities need protocol version 3; empty if they do not
      * @param maxActiveCount the maximum number of active entities, at least 1
      */
     public EntityHost(
@@ -49,16 +49,16 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
             EntityTypeKey<Command> key,
             Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors,
             ActivationSettings<Command> activation,
-            List<Class<?>> hostedClasses,
-            Optional<String> thirdVersionReason,
+            EntityInspector<Command> inspector,
             int maxActiveCount,
             EntityHostParameters setup) {
         this.system = system;
         this.key = key;
         this.behaviors = behaviors;
         this.activation = activation;
-        this.hostedClasses = hostedClasses;
-        this.thirdVersionReason = thirdVersionReason;
+        this.inspector = inspector;
+        this.hostedClasses = inspector.hostedClasses();
+        this.thirdVersionReason = inspector.thirdVersionReason();
         this.maxActiveCount = maxActiveCount;
         this.setup = setup;
     }

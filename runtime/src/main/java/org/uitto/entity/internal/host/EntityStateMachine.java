@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.host;
 
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +33,6 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.machine.Barriers;
-import org.uitto.replicated.internal.machine.CodeChecksum;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Lifecycle;
 import org.uitto.replicated.internal.machine.Mailboxes;
@@ -63,7 +61,6 @@ final class EntityStateMachine<Command>
     private final EntityTimers<Command> timers;
     private final EntityImporter<Command> importer;
     private final SplitHandler splits;
-    private final CodeChecksum code;
     private final ActiveEntityCache<Command> active;
 
     // Null unless this node leads.
@@ -92,9 +89,6 @@ final class EntityStateMachine<Command>
         this.timers = new EntityTimers<>(key, invoker::startForTimer, effects, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects);
         this.splits = new SplitHandler(key, effects, context::hasThirdVersion);
-        List<Class<?>> classes = new ArrayList<>(List.of(EntityStateMachine.class, EntityTable.class));
-        classes.addAll(definition.hostedClasses);
-        this.code = new CodeChecksum(classes);
     }
 
     @Override
@@ -222,7 +216,12 @@ final class EntityStateMachine<Command>
 
     @Override
     public Optional<Checksum> checksum(EntityTable entities) {
-        return entities.failedCount() == 0 ? Optional.of(code.of(context.system(), entities)) : Optional.empty();
+        return entities.failedCount() == 0
+                ? Optional.of(definition
+                        .inspector
+                        .codeOf(definition.hostedClasses, entities)
+                        .of(context.system(), entities))
+                : Optional.empty();
     }
 
     @Override

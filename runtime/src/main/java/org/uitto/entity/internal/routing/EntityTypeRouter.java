@@ -21,6 +21,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.ShardingMessageExtractor;
 import org.uitto.entity.Split;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.replicated.Consistency;
@@ -52,6 +53,7 @@ public final class EntityTypeRouter {
 
     private volatile @Nullable GroupLayout layout;
     private boolean isChecking;
+    private @Nullable ActorRef<Object> extractingHost;
 
     /**
      * Creates the router; the layout is queried on first use.
@@ -77,6 +79,17 @@ public final class EntityTypeRouter {
     /** Returns a reference that accepts commands for all entities of the type. */
     public <Command> ActorRef<EntityCommand<Command>> host() {
         return router.ref().narrow();
+    }
+
+    /** Returns a reference that accepts the messages of an extractor. As in Pekko, that of the first call stays in use. */
+    public synchronized <E> ActorRef<E> host(ShardingMessageExtractor<E, ?> extractor) {
+        if (extractingHost == null) {
+            extractingHost = CommandRouter.functionRef(
+                    node.system(),
+                    "uitto-extractor-" + key.group(),
+                    new ExtractingRouter<>(node.system(), extractor, router.ref()));
+        }
+        return extractingHost.narrow();
     }
 
     /** Starts the query. Its result goes to the router. */

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -97,16 +98,24 @@ public final class CommandRouter {
         this.timeout = system.settings().config().getDuration("uitto.proxy.give-up-after");
         this.onHeld = onHeld;
         this.refresh = refresh;
-        LocalActorRef parent = (LocalActorRef) ((ExtendedActorSystem) Adapter.toClassic(system)).systemGuardian();
-        this.ref = Adapter.toTyped(parent.underlying()
-                .addFunctionRef(
-                        (from, message) -> {
-                            tell(message);
-                            return BoxedUnit.UNIT;
-                        },
-                        "uitto-router-" + name));
+        this.ref = functionRef(system, "uitto-router-" + name, this::tell);
         this.undelivered = UndeliveredCommands.get(system).reporterFor(name, ref);
         ShutdownDrain.get(system).add(this);
+    }
+
+    /** Returns a reference that calls {@code receiver} on the sender's thread, for the lifetime of the actor system. */
+    public static ActorRef<Object> functionRef(ActorSystem<?> system, String name, Consumer<Object> receiver) {
+        LocalActorRef parent = (LocalActorRef) ((ExtendedActorSystem) Adapter.toClassic(system)).systemGuardian();
+        return Adapter.toTyped(parent.underlying()
+                .addFunctionRef(
+                        (from, message) -> {
+                            // Messages such as PoisonPill must not stop the router.
+                            if (!(message instanceof AutoReceivedMessage)) {
+                                receiver.accept(message);
+                            }
+                            return BoxedUnit.UNIT;
+                        },
+                        name));
     }
 
     /** Returns a reference that accepts local and remote commands for the lifetime of the actor system. */
@@ -294,9 +303,6 @@ public final class CommandRouter {
     }
 
     private void tell(Object message) {
-        if (message instanceof AutoReceivedMessage) {
-            return; // Messages such as PoisonPill must not stop the router.
-        }
         Routes used = routes;
         if (used == null) {
             hold(message);

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** Captures what a class logs at level INFO or above, until closed. */
-final class LoggedLines implements AutoCloseable {
+public final class LoggedLines implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger log;
 
@@ -23,14 +23,14 @@ final class LoggedLines implements AutoCloseable {
         }
     };
 
-    LoggedLines(Class<?> writer) {
+    public LoggedLines(Class<?> writer) {
         log = (Logger) LoggerFactory.getLogger(writer);
         listener.start();
         log.addAppender(listener);
         log.setLevel(Level.INFO);
     }
 
-    List<String> all() {
+    public List<String> all() {
         return List.copyOf(lines);
     }
 

@@ -7,6 +7,7 @@ import java.lang.reflect.Type;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -102,6 +103,16 @@ public final class KryoCodec implements Extension {
         return registered != null
                 && registered.id() >= RegisteredType.FIRST_UITTO_ID
                 && !schemas.isDerived(registered.id());
+    }
+
+    /** Returns the classes for which the application has registered a hand-written serializer. Not for users. */
+    @InternalApi
+    public List<Class<?>> classesWithApplicationSerializer() {
+        return table.all().stream()
+                .filter(registered -> registered.id() >= RegisteredType.FIRST_USER_ID)
+                .<Class<?>>map(RegisteredType::type)
+                .filter(this::hasCustomSerializer)
+                .toList();
     }
 
     /** Returns whether a class is registered with this id. */

@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.LoggedLines;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -178,6 +179,29 @@ class EntitySerializersTest {
     }
 
     @Test
+    void theChecksumCoversTheCodeOfAFactoryThatParsesItsId() throws IOException {
+        EntityTable state = new Host(JSON, identity()).play("a:1", "x").state;
+        Entity<Playlist.Command, ?> parsing = Entity.of(
+                Playlist.KEY, context -> new Playlist(context.getEntityId().split(":", -1)[1]::concat));
+        Entity<Playlist.Command, ?> broken = Entity.of(Playlist.KEY, context -> {
+            throw new IllegalStateException("expected");
+        });
+        List<String> codes = new ArrayList<>();
+
+        for (var entity : List.of(parsing, parsing, broken)) {
+            codes.add(new MachineHandlers<>(entity, JSON, () -> 0)
+                    .machine
+                    .checksum(state)
+                    .orElseThrow()
+                    .compute(new byte[0])
+                    .toString());
+        }
+
+        assertEquals(codes.get(0), codes.get(1));
+        assertNotEquals(codes.get(0), codes.get(2));
+    }
+
+    @Test
     void hasAnotherChecksumForADivergentState() throws IOException {
         String correct = new Host(JSON, identity()).play("list", "ab", "cd").checksum();
 
@@ -217,15 +241,18 @@ class EntitySerializersTest {
     }
 
     @Test
-    void rejectsAnEventThatWouldBeReadBackChanged() {
+    void warnsOfAnEventThatIsReadBackChanged() {
         Host host = new Host(JSON, identity());
         var command =
                 new ShardingEnvelope<Playlist.Command>("list", new Playlist.Annotate(new Note("x"), Rehearsal.asker()));
 
-        Exception refusal =
-                assertThrows(IllegalArgumentException.class, () -> host.handlers.handle(host.state, command));
+        try (LoggedLines log = new LoggedLines(ActorSystem.class)) {
+            assertEquals(1, host.handlers.handle(host.state, command).events().size());
 
-        assertContains(refusal, "Playlist$Annotated would not be read back as it was: at Annotated.note");
+            assertTrue(
+                    log.all().toString().contains("applies it as it is stored: at Annotated.note"),
+                    log.all()::toString);
+        }
     }
 
     /** A state with a field that Jackson does not write. */
@@ -259,10 +286,11 @@ class EntitySerializersTest {
         String reading = "deserialization-features.ADJUST_DATES_TO_CONTEXT_TIME_ZONE = off";
         String writing = "serialization-features.WRITE_DATES_WITH_ZONE_ID = on";
 
-        String message = String.valueOf(assertThrows(
-                        IllegalArgumentException.class,
-                        () -> new RoundTripCheck("event", JSON, true, () -> 0).copyOf(meeting))
-                .getMessage());
+        String message;
+        try (LoggedLines log = new LoggedLines(ActorSystem.class)) {
+            assertNotEquals(meeting, new RoundTripCheck("event", JSON, true, () -> 0).copyOf(meeting));
+            message = log.all().toString();
+        }
         assertTrue(message.contains(reading) && message.contains(writing), message);
 
         ActorSystem<?> configured = start(Playlist.bindingTo("jackson-cbor") + "pekko.serialization.jackson { "

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,10 @@ final class MethodBytecodeReferences extends MethodVisitor {
             Opcodes.IF_ICMPEQ,
             Opcodes.IF_ICMPNE);
 
+    /** Calls whose result equals their argument. */
+    private static final Pattern COPIES =
+            Pattern.compile(".*\\.(copyOf|clone)|java/util/.*\\.(<init>|requireNonNull|unmodifiable.*)");
+
     private static final int VERSION_OFFSET = 7;
 
     final String name;
@@ -51,6 +56,10 @@ final class MethodBytecodeReferences extends MethodVisitor {
     final Set<String> calls = new HashSet<>();
 
     final Set<String> calledNames = new HashSet<>();
+    /** Whether it stores or returns the result of an operator or a call, other than a defensive copy. */
+    boolean computesValue;
+
+    private boolean isJustComputed;
     private final Set<String> justRead = new HashSet<>();
     private @Nullable String firstReadOf;
 
@@ -101,6 +110,7 @@ final class MethodBytecodeReferences extends MethodVisitor {
     @Override
     public void visitFieldInsn(int opcode, String owner, String field, String descriptor) {
         String key = owner + "." + field;
+        onTransfer(opcode == Opcodes.PUTFIELD);
         firstReadOf = null;
         if (opcode == Opcodes.GETFIELD) {
             firstReadOf = reads.add(key) ? key : null;
@@ -119,6 +129,7 @@ final class MethodBytecodeReferences extends MethodVisitor {
         firstReadOf = null;
         calls.add(owner + "." + method + descriptor);
         calledNames.add(method);
+        isJustComputed |= !COPIES.matcher(owner + "." + method).matches();
         if (!QUERIES.contains(method) && !method.equals("valueOf")) {
             justRead.clear();
         }
@@ -126,6 +137,7 @@ final class MethodBytecodeReferences extends MethodVisitor {
 
     @Override
     public void visitInvokeDynamicInsn(String method, String descriptor, Handle bootstrap, Object... arguments) {
+        isJustComputed = true;
         for (Object argument : arguments) {
             if (argument instanceof Handle handle) {
                 calls.add(handle.getOwner() + "." + handle.getName() + handle.getDesc());
@@ -138,13 +150,31 @@ final class MethodBytecodeReferences extends MethodVisitor {
         if (opcode >= Opcodes.IADD && opcode <= Opcodes.DREM) {
             justRead.clear();
         }
+        isJustComputed |= opcode >= Opcodes.IADD && opcode <= Opcodes.I2S;
+        computesValue |= isJustComputed && opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN;
     }
 
     @Override
     public void visitJumpInsn(int opcode, Label label) {
+        onTransfer(opcode == Opcodes.GOTO); // Ends the first branch of a conditional expression.
         if (TESTS.contains(opcode)) {
             tests.addAll(justRead);
         }
         justRead.clear();
+    }
+
+    @Override
+    public void visitVarInsn(int opcode, int variable) {
+        onTransfer(opcode >= Opcodes.ISTORE);
+    }
+
+    @Override
+    public void visitIincInsn(int variable, int increment) {
+        computesValue = true;
+    }
+
+    private void onTransfer(boolean keepsValue) {
+        computesValue |= keepsValue && isJustComputed;
+        isJustComputed = false;
     }
 }

@@ -40,20 +40,24 @@ public final class RoundTripCandidateFinder {
             Set.of(String.class, Integer.class, Long.class, Boolean.class, Double.class, BigDecimal.class, UUID.class);
 
     private final Predicate<Class<?>> isOpaque;
+    private final Predicate<Class<?>> isWatched;
     private final int maxDepth;
     private final Site root = new Site(Object.class, 0);
     private final Map<Class<?>, FieldSite[]> fieldSites = new HashMap<>();
     private final List<Entry> pending = new ArrayList<>();
     private int allowance;
     private boolean isTooDeep;
+    private boolean hasWatchedClass;
 
     /**
      * Creates a tracker that has checked nothing.
      *
      * @param isOpaque whether a class has a hand-written serializer, so that its fields are not what is serialized
+     * @param isWatched selects the classes for {@link #hasWatchedClass()}
      * @param maxDepth the depth limit of the serializer
      */
-    public RoundTripCandidateFinder(Predicate<Class<?>> isOpaque, int maxDepth) {
+    public RoundTripCandidateFinder(Predicate<Class<?>> isOpaque, Predicate<Class<?>> isWatched, int maxDepth) {
+        this.isWatched = isWatched;
         this.isOpaque = isOpaque;
         this.maxDepth = Math.min(maxDepth, MAX_DEPTH) - DEPTH_MARGIN;
     }
@@ -87,6 +91,9 @@ public final class RoundTripCandidateFinder {
 
         /** Whether the first item of a container represents all of them. */
         final boolean hasFlatItems;
+
+        /** Whether the class, or that of the flat items which a scan skips, is watched. */
+        boolean isWatched;
 
         int remainingChecks = CHECKS_PER_CLASS;
 
@@ -125,6 +132,11 @@ public final class RoundTripCandidateFinder {
         return isTooDeep;
     }
 
+    /** Returns whether the scanned value has an object of a watched class, checked or not. */
+    public boolean hasWatchedClass() {
+        return hasWatchedClass;
+    }
+
     /** Returns the parts of the scanned value that need a check, innermost first. */
     public List<Object> dueParts() {
         return pending.stream().map(entry -> entry.sample).toList();
@@ -140,6 +152,7 @@ public final class RoundTripCandidateFinder {
         }
         pending.clear();
         isTooDeep = false;
+        hasWatchedClass = false;
     }
 
     /** @param holder the object to check in place of {@code value} */
@@ -148,6 +161,7 @@ public final class RoundTripCandidateFinder {
             return;
         }
         Entry entry = entryOf(site, value);
+        hasWatchedClass |= entry.isWatched;
         if (entry.remainingChecks == 0 && entry.isFlat) {
             return;
         } else if (depth > maxDepth) {
@@ -223,7 +237,13 @@ public final class RoundTripCandidateFinder {
     private Entry entryOf(Site site, Object value) {
         Entry entry = site.latest;
         if (entry == null || entry.type != value.getClass()) {
-            entry = site.entries.computeIfAbsent(value.getClass(), type -> newEntry(site, value));
+            entry = site.entries.computeIfAbsent(value.getClass(), type -> {
+                Entry added = newEntry(site, value);
+                added.isWatched = isWatched.test(type)
+                        || Arrays.stream(added.parts)
+                                .anyMatch(part -> part.declared instanceof Class<?> item && isWatched.test(item));
+                return added;
+            });
             site.latest = entry;
         }
         return entry;
@@ -278,7 +298,7 @@ public final class RoundTripCandidateFinder {
     }
 
     /** Returns whether the type is primitive, or a number, text or boolean that always survives serialization. */
-    static boolean isScalar(Class<?> type) {
+    public static boolean isScalar(Class<?> type) {
         return type.isPrimitive() || SCALARS.contains(type);
     }
 

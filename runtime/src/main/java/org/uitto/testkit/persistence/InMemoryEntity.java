@@ -160,6 +160,11 @@ final class InMemoryEntity<Command, Event, State> {
         }
 
         @Override
+        public NumberedEvent asStored(NumberedEvent event) {
+            return readBack(event);
+        }
+
+        @Override
         public NumberedEvent wrap(NumberedEvent event, State before, State next) {
             NumberedEvent stored = readBack(event);
             verify(next);

@@ -21,11 +21,13 @@ import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.NumberedEvent;
 
 /** Applies events to the entities of one group. A committed event that fails affects its own entity only. */
 final class EntityEventHandler<Command> {
     /** A state change that a command handler has already computed. */
-    record Transition(EntityInstance<?> instance, EntityEvent event, Object before, Object after) {}
+    record Transition(
+            EntityInstance<?> instance, EntityEvent event, NumberedEvent applied, Object before, Object after) {}
 
     private final EntityTypeKey<Command> key;
     private final ActiveEntityCache<Command> active;
@@ -146,7 +148,7 @@ final class EntityEventHandler<Command> {
     private Object stateAfter(ActiveEntity<Command> before, Happened event, @Nullable Transition known) {
         Object after = known != null && known.instance() == before.instance() && known.before() == before.state()
                 ? known.after()
-                : before.instance().apply(before.state(), event.numbered());
+                : before.instance().apply(before.state(), known != null ? known.applied() : event.numbered());
         if (after == null
                 && !before.instance()
                         .behavior()

@@ -2,6 +2,7 @@ package org.uitto.entity.internal.host;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -81,6 +82,9 @@ final class EntityInvoker<Command> {
         private long[] times;
 
         private boolean isChanged;
+
+        /** The latest result of {@link #asStored}. */
+        private @Nullable NumberedEvent applied;
 
         private Invocation(
                 EntityTable entities,
@@ -166,6 +170,12 @@ final class EntityInvoker<Command> {
         }
 
         @Override
+        public NumberedEvent asStored(NumberedEvent event) {
+            applied = event.withEvent(roundTrips.asStored(event.event()));
+            return applied;
+        }
+
+        @Override
         public EntityEvent wrap(NumberedEvent event, Object before, Object after) {
             if (awaitsGroupCount) {
                 throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
@@ -178,7 +188,8 @@ final class EntityInvoker<Command> {
                     after == null ? null : instance.behavior().toSnapshot(after));
             isChanged = true;
             Happened happened = new Happened(id, isNumbered ? event : event.event());
-            events.propose(new EntityEventHandler.Transition(instance, happened, before, after));
+            events.propose(new EntityEventHandler.Transition(
+                    instance, happened, Objects.requireNonNull(applied), before, after));
             return happened;
         }
 

@@ -100,7 +100,7 @@ final class ImportHandler {
                     }
                     Object before = whole.isFinal(state) ? instance.behavior().emptyState() : state;
                     NumberedEvent stored = toStored(instance, event, old.number(), whole.defaultPersistenceId());
-                    state = applyEvent(instance, before, stored);
+                    state = applyEvent(instance, before, whole.asStored(stored));
                     all.add(whole.wrap(stored, before, state));
                 }
             }

@@ -41,6 +41,9 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         /** Returns whether {@code state} is final, so that the next event is applied to the empty state. */
         boolean isFinal(State state);
 
+        /** Returns a new event as it will be read from the log. */
+        NumberedEvent asStored(NumberedEvent event);
+
         /**
          * Wraps an event of the hosted behavior in a host event.
          *
@@ -230,7 +233,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
             NumberedEvent stored = toStored(event, ++sequenceNr, host.defaultPersistenceId());
             isApplying = true;
             try {
-                after = apply(before, stored);
+                after = apply(before, host.asStored(stored));
             } finally {
                 isApplying = false;
             }

@@ -29,10 +29,19 @@ public final class EventAndStateRoundTripCheck {
     public void require(List<?> persisted, @Nullable Object after) {
         boolean hasNewClass = false;
         for (int i = 0; i < persisted.size(); i++) {
-            hasNewClass |= events.require(persisted.get(i), false);
+            hasNewClass |= events.require(persisted.get(i), true);
         }
         if (after != null) {
             states.require(after, hasNewClass);
         }
+    }
+
+    /**
+     * Returns the event that the leader must apply for a new {@code event}: the one that its followers will read. The log must get the
+     * original, because a second round trip could change it again.
+     */
+    @SuppressWarnings("unchecked") // Followers make the same assumption.
+    public <Event> Event asStored(Event event) {
+        return (Event) events.asStored(event);
     }
 }

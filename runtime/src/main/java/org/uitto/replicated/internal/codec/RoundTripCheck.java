@@ -1,11 +1,13 @@
 package org.uitto.replicated.internal.codec;
 
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -17,6 +19,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.internal.ProtobufMessages;
+import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.RoundTripCandidateFinder;
 import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.ValueSize;
@@ -27,7 +30,10 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
  *
  * <p>Every value is scanned for classes that are new at their place, and is serialized, deserialized and compared if it has one.
  * Scans of large collections, and checks of values without a new class, are paid from a budget of 0.1 % of the elapsed time. Costs
- * are estimated, not measured, so that a simulation stays deterministic. Not thread-safe.
+ * are estimated, not measured, so that a simulation stays deterministic.
+ *
+ * <p>A sample never rejects a value, and only logs what it finds. A change by a serializer that the application has chosen is accepted
+ * with a warning. Not thread-safe.
  */
 public final class RoundTripCheck {
     private static final long BUDGET_NANOS_PER_MILLI = 1_000;
@@ -35,7 +41,7 @@ public final class RoundTripCheck {
     private static final long SCAN_NANOS_PER_ELEMENT = 20;
     private static final long CHECK_NANOS_PER_OBJECT = 250;
 
-    /** A check creates a codec and runs code that is rarely compiled, which costs far more than its few objects. */
+    /** A check runs code that is rarely compiled, which costs far more than its few objects. */
     private static final long CHECK_NANOS = 60_000;
 
     /** The elements that every scan may visit, and those that it may visit while there is credit. */
@@ -51,6 +57,14 @@ public final class RoundTripCheck {
 
     /** Under load, the clock is read once per this many values. */
     private static final int VALUES_PER_POLL = 32;
+
+    /** Limits the warnings to one for each class, which many groups may share. */
+    private static final ClassValue<AtomicBoolean> IS_REPORTED = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean();
+        }
+    };
 
     /**
      * Thrown for a value that would not be read back as it was. The message names the class, the field and the remedy.
@@ -71,6 +85,8 @@ public final class RoundTripCheck {
     private final RoundTripCandidateFinder sites;
     private final Set<String> unchecked;
     private final int maxObjects;
+    private final ChosenSerializers chosen;
+    private @Nullable ValueCodec codec;
     private long creditNanos = MAX_CREDIT_NANOS;
     private long polledAtMillis = Long.MAX_VALUE;
     private int valuesUntilPoll;
@@ -90,13 +106,17 @@ public final class RoundTripCheck {
         this.kryo = KryoCodec.get(system);
         this.sites = new RoundTripCandidateFinder(
                 type -> kryo.hasCustomSerializer(type) || ProtobufMessages.includes(type),
+                type -> !role.equals("state")
+                        && !kryo.hasCustomSerializer(type)
+                        && RecordAnalysis.computesComponents(type),
                 kryo.limits().maxDepth());
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
+        this.chosen = new ChosenSerializers(system, isPayload, unchecked);
         this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
     }
 
     /**
-     * Checks a value if it has a new class or the budget allows.
+     * Checks a value if it has a new class, or is an event or a reply with a record that computes its components. Samples the others.
      *
      * @param isSuspect whether to scan large collections regardless of the budget, as after an event with a new class
      * @return whether it had a new class
@@ -107,12 +127,18 @@ public final class RoundTripCheck {
         boolean hasPassed = false;
         try {
             int visited = sites.scan(value, isSuspect || creditNanos > 0 ? MAX_ELEMENTS : FREE_ELEMENTS);
-            if (visited > FREE_ELEMENTS && creditNanos > 0) {
+            if (!isSuspect && visited > FREE_ELEMENTS && creditNanos > 0) {
                 creditNanos -= visited * SCAN_NANOS_PER_ELEMENT;
             }
             boolean isDue = sites.isDue();
-            if ((isDue || isSampled) && !unchecked.contains(value.getClass().getName())) {
-                check(value, isDue);
+            boolean isRequired = isDue || (sites.hasWatchedClass() && chosen.boundTo(value) == null);
+            if ((isRequired || isSampled)
+                    && !unchecked.contains(value.getClass().getName())) {
+                if (isRequired) {
+                    check(value, true);
+                } else {
+                    sample(value);
+                }
             }
             hasPassed = true;
             return isDue;
@@ -129,6 +155,24 @@ public final class RoundTripCheck {
         creditNanos = Math.min(MAX_CREDIT_NANOS, creditNanos + elapsedMillis * BUDGET_NANOS_PER_MILLI);
         valuesUntilPoll = elapsedMillis > 0 ? 0 : VALUES_PER_POLL;
         return creditNanos == MAX_CREDIT_NANOS;
+    }
+
+    private void sample(Object value) {
+        try {
+            check(value, false);
+        } catch (RoundTripException e) {
+            warnOnce(
+                    value,
+                    e.getMessage()
+                            + " A sample found this, so the command was accepted, and the replicas may diverge.");
+        }
+    }
+
+    private void warnOnce(Object value, String message) {
+        Object content = Objects.requireNonNullElse(ValueCodec.contentOf(value), value);
+        if (!IS_REPORTED.get(content.getClass()).getAndSet(true)) {
+            system.log().warn("{} This is logged once for each class.", message);
+        }
     }
 
     private void check(Object value, boolean isDue) {
@@ -159,25 +203,45 @@ public final class RoundTripCheck {
         return requireSame(value, value);
     }
 
+    /**
+     * Returns {@code value} as other nodes will read it, if the application has chosen its serializer, and otherwise itself.
+     *
+     * @throws RoundTripException if it cannot be read back
+     */
+    public Object asStored(Object value) {
+        try {
+            return chosen.mayChange(value) ? readBack(value, isPayload) : value;
+        } catch (CodecException | KryoSerializationException e) {
+            throw unreadable(value, e);
+        }
+    }
+
     @SuppressWarnings("ReferenceEquality")
     private Object requireSame(Object whole, Object part) {
         Optional<String> loss;
         try {
-            Object content = Objects.requireNonNullElse(ValueCodec.contentOf(whole), whole);
-            Serializer serializer =
-                    isPayload ? kryo.bindings().delegateFor(content) : ValueCodec.serializerFor(system, content);
-            Object copy = isPayload || part != whole ? kryo.wake(kryo.rest(part)) : readBack(part);
+            Serializer serializer = chosen.boundTo(whole);
+            Object copy = readBack(part, isPayload || part != whole);
             loss = unchecked.contains(whole.getClass().getName())
                     ? Optional.empty()
                     : rules(serializer).loss(part, copy);
             if (loss.isEmpty()) {
+                return copy;
+            } else if (isChosenLoss(serializer, part, copy)) {
+                warnOnce(
+                        whole,
+                        subject(whole) + " is changed by its serializer"
+                                + (role.equals("event")
+                                        ? ", and every replica applies it as it is stored: "
+                                        : ", so it differs once it is read back: ")
+                                + loss.get());
                 return copy;
             }
         } catch (CodecException | KryoSerializationException e) {
             if (role.equals("state") && !isPayload && isTooLarge(e)) {
                 return part; // A snapshot is streamed, so it may exceed the size of a message.
             }
-            throw new RoundTripException(subject(whole) + " cannot be stored and read back: " + e.getMessage());
+            throw unreadable(whole, e);
         } catch (Throwable thrown) { // The comparison calls equals, hashCode and accessors of the application.
             throw new RoundTripException(subject(whole) + " cannot be used after it is read back: "
                     + ApplicationExceptionPolicy.describe(thrown)
@@ -186,19 +250,39 @@ public final class RoundTripCheck {
         throw new RoundTripException(subject(whole) + " would not be read back as it was: " + loss.get());
     }
 
+    /** A state must not lose a field or a class, because the replicas would lose it at different times. */
+    private boolean isChosenLoss(@Nullable Serializer serializer, Object value, Object copy) {
+        if (serializer != null) {
+            return !role.equals("state") || !rules(serializer).losesStructure(value, copy);
+        }
+        Set<String> accepted = new HashSet<>(unchecked);
+        accepted.addAll(chosen.handWritten());
+        return new RoundTripComparisonRules(kryo::hasCustomSerializer, false, accepted)
+                .loss(value, copy)
+                .isEmpty();
+    }
+
+    private RoundTripException unreadable(Object value, Exception cause) {
+        return new RoundTripException(subject(value) + " cannot be stored and read back: " + cause.getMessage());
+    }
+
     private static boolean isTooLarge(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(KryoBufferOverflowException.class::isInstance);
     }
 
-    private Object readBack(Object value) throws CodecException {
-        ValueCodec codec = new ValueCodec(system);
+    private Object readBack(Object value, boolean isEmbedded) throws CodecException, KryoSerializationException {
+        if (isEmbedded) {
+            return kryo.wake(kryo.rest(value));
+        } else if (codec == null) {
+            codec = new ValueCodec(system);
+        }
         return codec.readSingle(ByteString.fromArrayUnsafe(codec.write(List.of(value))));
     }
 
     /** Jackson maps fields, like Kryo. Nothing is known of how any other serializer treats the fields of a class. */
     private RoundTripComparisonRules rules(@Nullable Serializer serializer) {
-        if (serializer == null || serializer instanceof KryoSerializer) {
+        if (serializer == null) {
             return new RoundTripComparisonRules(kryo::hasCustomSerializer, false, unchecked);
         }
         boolean isJackson =

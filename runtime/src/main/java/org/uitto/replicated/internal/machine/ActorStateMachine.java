@@ -104,7 +104,7 @@ final class ActorStateMachine<Command, Event, State>
 
     @Override
     public State speculate(State state, Event event) {
-        return eventHandler.apply(state, event);
+        return eventHandler.apply(state, roundTrips.asStored(event));
     }
 
     @Override

@@ -27,11 +27,14 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.LoggedLines;
+import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.replicated.internal.codec.RoundTripCheck.RoundTripException;
 
 // The classes here are written as applications write them, mistakes included.
@@ -359,14 +362,54 @@ final class RoundTripCheckTest {
     }
 
     @Test
-    void samplesKnownClassesAsTimePasses() {
-        long[] nowMillis = {0};
-        RoundTripCheck timed = new RoundTripCheck("event", KIT.system(), false, () -> nowMillis[0] += 100);
-        for (int i = 0; i < 100; i++) {
-            timed.require(new Cents(0), false);
+    void rejectsAChangedEventOrReplyWhateverCameBefore() {
+        for (String role : List.of("event", "reply")) {
+            RoundTripCheck unsampled = new RoundTripCheck(role, KIT.system(), false, () -> 0);
+            for (int i = 0; i < 100; i++) {
+                unsampled.require(new Box(new Cents(0)), false);
+
+                assertThrows(RoundTripException.class, () -> unsampled.require(new Box(new Cents(1)), false));
+            }
+        }
+    }
+
+    @Test
+    void trustsRecordsThatOnlyValidateAndCopy() {
+        record Validated(List<String> items, int count) {
+            Validated {
+                if (count + 1 < 0) {
+                    throw new IllegalArgumentException("Count " + count);
+                }
+                items = List.copyOf(items);
+            }
+        }
+        record Prefixed(String text) {
+            @Override
+            public String text() {
+                return text.isEmpty() ? text : "#" + text;
+            }
         }
 
-        assertThrows(RoundTripException.class, () -> timed.require(new Cents(1), false));
+        assertFalse(RecordAnalysis.computesComponents(Box.class));
+        assertFalse(RecordAnalysis.computesComponents(Validated.class));
+        assertTrue(RecordAnalysis.computesComponents(Prefixed.class));
+    }
+
+    @Test
+    void aSampleWarnsOnceAndRejectsNothing() {
+        long[] nowMillis = {0};
+        RoundTripCheck timed = new RoundTripCheck("state", KIT.system(), false, () -> nowMillis[0] += 100);
+        try (LoggedLines log = new LoggedLines(ActorSystem.class)) {
+            for (int i = 0; i < 200; i++) {
+                timed.require(new Cents(i / 100), false);
+            }
+
+            assertEquals(
+                    1,
+                    log.all().stream()
+                            .filter(line -> line.contains("at Cents.amount"))
+                            .count());
+        }
     }
 
     private void useUpFirstChecks(Object value) {

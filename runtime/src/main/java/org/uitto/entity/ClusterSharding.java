@@ -91,14 +91,6 @@ public final class ClusterSharding implements Extension {
                         + classes.get(0).getName() + ": give one of them another name.");
             }
             hostedTypes.computeIfAbsent(key.name(), name -> type).start(earlier == null);
-            List<String> ignored = entity.ignoredOptions(inspector);
-            if (!ignored.isEmpty()) {
-                system.log()
-                        .info(
-                                "Entity type {}: {} has no effect in Uitto and can be removed",
-                                key.name(),
-                                String.join(", ", ignored));
-            }
         }
         addType(inspector.info(raft.node().isPresent()));
         EntityTypeRouter router = groupsOf(key);

@@ -5,25 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.ChildFailed;
-import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.Terminated;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.actor.EntityActorContext;
 import org.uitto.entity.internal.host.EntityHost;
 import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.storage.EntityTable;
-import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /**
  * The definition of an entity type: its key and a factory for the behavior of each entity. Immutable.
@@ -36,17 +33,12 @@ public final class Entity<Command, E> {
     private static final String GROUPS = "uitto.entities.groups";
     private static final int MAX_GROUPS = 128;
 
-    /** The signals that an entity receives when it is activated. The others concern replicas. */
-    private static final Set<Class<?>> DELIVERED_SIGNALS = Set.of(
-            ReplicaSignal.RecoveryCompleted.class,
-            ReplicaSignal.LeadershipGained.class,
-            PostStop.class,
-            Terminated.class,
-            ChildFailed.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Entity.class);
 
     private final EntityTypeKey<Command> typeKey;
     private final Function<EntityContext<Command>, ? extends Behavior<Command>> factory;
     private final List<String> ignoredOptions;
+    private final AtomicBoolean isInspected = new AtomicBoolean();
 
     /** Empty to use {@code uitto.entities.groups}. */
     private final OptionalInt groups;
@@ -141,7 +133,7 @@ public final class Entity<Command, E> {
     }
 
     /**
-     * Has no effect, because an entity is not an actor and runs on {@code uitto.replica.dispatcher}. Exists for source
+     * Has no effect, because the handlers of an entity run on {@code uitto.replica.dispatcher}. Exists for source
      * compatibility with Pekko.
      */
     public Entity<Command, E> withEntityProps(Props props) {
@@ -178,16 +170,6 @@ public final class Entity<Command, E> {
         return groups.isPresent()
                 ? "Entity.withGroups"
                 : GROUPS + " (" + (where.startsWith("reference.conf") ? "not set, this is the default" : where) + ")";
-    }
-
-    /** Returns the options and signal handlers that have no effect. */
-    List<String> ignoredOptions(EntityInspector<Command> inspector) {
-        List<String> all = new ArrayList<>(ignoredOptions);
-        inspector.example().stream()
-                .flatMap(example -> new NestedBehaviorAdapter<>(example).signals().stream())
-                .filter(signal -> !DELIVERED_SIGNALS.contains(signal))
-                .forEach(signal -> all.add("the handler of " + signal.getSimpleName()));
-        return all;
     }
 
     /**
@@ -242,6 +224,19 @@ public final class Entity<Command, E> {
     }
 
     private ReplicatedBehavior<Command, ?, ?> behavior(EntityActor<Command> actor) {
-        return EntityActorContext.unwrap(factory.apply(new EntityContext<>(typeKey, actor)), actor);
+        ReplicatedBehavior<Command, ?, ?> behavior =
+                EntityActorContext.unwrap(factory.apply(new EntityContext<>(typeKey, actor)), actor);
+        if (!isInspected.get()
+                && !isInspected.getAndSet(true)) { // At start-up, unless the factory rejects the example.
+            List<String> ignored = IgnoredFeatures.of(
+                    behavior, ignoredOptions, actor.system().settings().config());
+            if (!ignored.isEmpty()) {
+                LOG.warn(
+                        "Entity type {} uses features that have no effect in Uitto: {}. See docs/guide/migrating-from-pekko.md.",
+                        typeKey.name(),
+                        String.join(", ", ignored));
+            }
+        }
+        return behavior;
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.replicated;
 
 import com.typesafe.config.Config;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -20,7 +21,7 @@ public abstract class EventSourcedBehavior<Command, Event, State> extends Persis
 
     /** Like the other constructor. {@code onPersistFailure} has no effect: a node that cannot write gives up its leadership. */
     protected EventSourcedBehavior(PersistenceId persistenceId, BackoffSupervisorStrategy onPersistFailure) {
-        super(persistenceId);
+        super(persistenceId, List.of("onPersistFailure"));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -112,5 +113,19 @@ public final class Inside {
     /** Sets what {@link PersistentBehavior#lastSequenceNumber()} returns. */
     public static void setSequenceNr(PersistentBehavior<?, ?, ?> behavior, long sequenceNr) {
         behavior.sequenceNr = sequenceNr;
+    }
+
+    /** Records that {@code behavior} was given a feature that has no effect, and returns it. */
+    public static <B extends ReplicatedBehavior<?, ?, ?>> B ignore(B behavior, String feature) {
+        if (!behavior.ignored.contains(feature)) {
+            behavior.ignored =
+                    Stream.concat(behavior.ignored.stream(), Stream.of(feature)).toList();
+        }
+        return behavior;
+    }
+
+    /** Returns the features that were {@linkplain #ignore ignored}. */
+    public static List<String> ignored(ReplicatedBehavior<?, ?, ?> behavior) {
+        return behavior.ignored;
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.replicated;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +26,13 @@ public abstract class PersistentBehavior<Command, Event, State> extends Replicat
     @InternalApi
     protected PersistentBehavior(PersistenceId persistenceId) {
         this.persistenceId = Objects.requireNonNull(persistenceId, "persistenceId");
+    }
+
+    /** Creates a behavior that was given features without an effect. Not for users. */
+    @InternalApi
+    protected PersistentBehavior(PersistenceId persistenceId, List<String> ignored) {
+        this(persistenceId);
+        this.ignored = ignored;
     }
 
     /** Returns the id of this behavior's events in queries. The entity's type and id, or the actor's name, identify the stored data. */

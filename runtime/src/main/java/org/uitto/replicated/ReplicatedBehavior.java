@@ -1,5 +1,6 @@
 package org.uitto.replicated;
 
+import java.util.List;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.internal.BehaviorImpl;
@@ -26,6 +27,9 @@ import org.apache.pekko.annotation.InternalApi;
  */
 public abstract class ReplicatedBehavior<Command, Event, State> extends BehaviorImpl.DeferredBehavior<Command> {
     private final EffectFactory<Event, State> effects = new EffectFactory<>();
+
+    /** The names of the features of Pekko that it was given, and that have no effect. */
+    List<String> ignored = List.of();
 
     /** Returns the state before the first event. */
     protected abstract State emptyState();

@@ -76,6 +76,7 @@ public class EventSourcedBehavior<Command, Event, State>
         this.signalHandler = original.signalHandler;
         this.stashCapacity = original.stashCapacity;
         this.recovery = original.recovery;
+        Inside.ignored(original).forEach(feature -> Inside.ignore(this, feature));
     }
 
     /** A behavior whose command handler must reply. It is a class, so that Scala 3 accepts named arguments for it. */
@@ -137,17 +138,17 @@ public class EventSourcedBehavior<Command, Event, State>
 
     /** Has no effect; see {@link #retentionCriteria()}. */
     public EventSourcedBehavior<Command, Event, State> withRetention(RetentionCriteria criteria) {
-        return this;
+        return Inside.ignore(this, "withRetention");
     }
 
     /** Has no effect; see {@link #retentionCriteria()}. */
     public EventSourcedBehavior<Command, Event, State> snapshotWhen(SnapshotCondition<State, Event> predicate) {
-        return this;
+        return Inside.ignore(this, "snapshotWhen");
     }
 
     /** Has no effect: a node that cannot write gives up its leadership. */
     public EventSourcedBehavior<Command, Event, State> onPersistFailure(BackoffSupervisorStrategy backoffStrategy) {
-        return this;
+        return Inside.ignore(this, "onPersistFailure");
     }
 
     /** Sets the {@link #recovery()}. */
@@ -170,12 +171,12 @@ public class EventSourcedBehavior<Command, Event, State>
 
     /** Has no effect; see {@link #journalPluginId()}. */
     public EventSourcedBehavior<Command, Event, State> withJournalPluginId(String id) {
-        return this;
+        return Inside.ignore(this, "withJournalPluginId");
     }
 
     /** Has no effect; see {@link #snapshotPluginId()}. */
     public EventSourcedBehavior<Command, Event, State> withSnapshotPluginId(String id) {
-        return this;
+        return Inside.ignore(this, "withSnapshotPluginId");
     }
 
     /** Sets the {@link #stashCapacity()}. */

@@ -2,6 +2,7 @@ package org.uitto.comparison;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -32,6 +33,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.ShardingMessageExtractor;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
@@ -47,8 +49,30 @@ public final class Saga extends EventSourcedBehavior<Command, Progress, History>
         @Override
         public BiConsumer<String, Command> start(
                 ActorSystem<?> system, Variant variant, BiConsumer<String, String> trace) {
+            if (variant == Variant.EXTRACTOR) {
+                var pairs = ClusterSharding.get(system)
+                        .init(entity(system, variant, trace).withMessageExtractor(new PairExtractor()));
+                return (id, command) -> pairs.tell(Map.entry(id, command));
+            }
             var region = ClusterSharding.get(system).init(entity(system, variant, trace));
             return (id, command) -> region.tell(new ShardingEnvelope<>(id, command));
+        }
+    }
+
+    private static final class PairExtractor extends ShardingMessageExtractor<Map.Entry<String, Command>, Command> {
+        @Override
+        public String entityId(Map.Entry<String, Command> envelope) {
+            return envelope.getKey();
+        }
+
+        @Override
+        public String shardId(String entityId) {
+            return "0";
+        }
+
+        @Override
+        public Command unwrapMessage(Map.Entry<String, Command> envelope) {
+            return envelope.getValue();
         }
     }
 

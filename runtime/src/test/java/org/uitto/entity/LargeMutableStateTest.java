@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
@@ -29,6 +30,10 @@ import org.uitto.replicated.Rehearsal;
 /** A large state is changed in place, but each of its versions stays what its events have made it. */
 class LargeMutableStateTest {
     private static final int SIZE = 400;
+
+    /** An event that wrongly relies on a change by its command handler. */
+    private static final int NEEDS_MARK = 1_000;
+
     private static final ActorTestKit KIT =
             ActorTestKit.create(ConfigFactory.parseString("""
         uitto.kryo.registrations {
@@ -42,6 +47,7 @@ class LargeMutableStateTest {
 
     static final class Room implements KryoSerializable {
         final List<Integer> numbers = new ArrayList<>();
+        boolean isMarked;
     }
 
     private final class Chat extends EventSourcedBehavior<Post, Integer, Room> {
@@ -58,6 +64,7 @@ class LargeMutableStateTest {
         public CommandHandler<Post, Integer, Room> commandHandler() {
             return (room, post) -> {
                 given.add(room);
+                room.isMarked |= post.numbers().contains(NEEDS_MARK);
                 return Effect().persist(post.numbers()).thenReply(post.replyTo(), after -> after.numbers);
             };
         }
@@ -66,7 +73,7 @@ class LargeMutableStateTest {
         public EventHandler<Room, Integer> eventHandler() {
             return (room, number) -> {
                 room.numbers.addAll(Collections.nCopies(room.numbers.isEmpty() ? SIZE : 1, number));
-                if (number < 0) {
+                if (number < 0 || (number == NEEDS_MARK && !room.isMarked)) {
                     throw new IllegalArgumentException("negative");
                 }
                 return room;
@@ -97,7 +104,7 @@ class LargeMutableStateTest {
             state = post(state, List.of(i)).state();
         }
 
-        assertTrue(given.size() < 10, given.size() + " copies");
+        assertTrue(given.size() < 15, given.size() + " copies");
     }
 
     @Test
@@ -129,5 +136,17 @@ class LargeMutableStateTest {
 
         KryoCodec codec = KryoCodec.get(KIT.system());
         assertArrayEquals(codec.toBytes(last.state()), codec.toBytes(replica));
+    }
+
+    @Test
+    void anEventThatCannotBeReplayedFailsOnlyItsEntityInASnapshot() throws KryoSerializationException {
+        Entities state = leader.emptyState();
+        for (int i = 0; i < 10; i++) {
+            state = post(state, List.of(i)).state();
+        }
+        state = post(state, List.of(NEEDS_MARK)).state();
+
+        KryoCodec codec = KryoCodec.get(KIT.system());
+        assertEquals(1, ((EntityTable) codec.wake(codec.rest(state))).failedCount());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,6 +21,8 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
+import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.Timers;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
@@ -59,6 +62,14 @@ class MailboxTest {
         @Override
         public EventHandler<Integer, Integer> eventHandler() {
             return Integer::sum;
+        }
+
+        @Override
+        protected Timers<Submit> timers(Integer state) {
+            Timers<Submit> none = Timers.none();
+            return persistenceId().entityId().equals("timed") && state < 4
+                    ? none.every("tick", Duration.ofSeconds(1), new Submit(true, Rehearsal.asker()))
+                    : none;
         }
     }
 
@@ -134,6 +145,17 @@ class MailboxTest {
             run.<Boolean>ask("alice", replyTo -> new EntityCommand.Delete<>("a", replyTo));
 
             assertEquals(0, run.<Integer>done("alice", EntityCommand.Count::new));
+        });
+    }
+
+    @Test
+    void theCommandOfADurableTimerUsesTheMailbox() {
+        simulate("", run -> {
+            submit(run, "timed", true, 1);
+
+            run.runFor(Duration.ofSeconds(5));
+
+            assertEquals(4, submit(run, "timed", false, 1).get(0).reply());
         });
     }
 }

@@ -17,9 +17,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
@@ -364,6 +366,20 @@ class PekkoBehaviorsTest {
                 entity -> Behaviors.monitor(Dial.class, KIT.system().ignoreRef(), new PlainDial()));
 
         assertRefused("not running as an entity", () -> new PlainDial().lastSequenceNumber());
+    }
+
+    @Test
+    void warnsOnceOfIgnoredFeaturesWithTheirAlternatives() {
+        var dials = Entity.of(
+                        DIALS, entity -> Behaviors.supervise(new PlainDial()).onFailure(SupervisorStrategy.restart()))
+                .withRole("backend");
+
+        LoggingTestKit.warn(
+                        "no effect in Uitto: supervise (an exception rejects the command, and the entity continues), withRole (every member")
+                .withOccurrences(1)
+                .expect(
+                        KIT.system(),
+                        () -> List.of(dials.hostBehavior(KIT.system()), dials.hostBehavior(KIT.system())));
     }
 
     private static void assertNotHosted(String reason, Function<EntityContext<Dial>, Behavior<Dial>> factory) {

@@ -1,5 +1,6 @@
 package org.uitto.replicated.state;
 
+import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.apache.pekko.persistence.typed.EventAdapter;
@@ -21,7 +22,7 @@ public abstract class DurableStateBehavior<Command, State> extends PersistentBeh
 
     /** Like the other constructor. {@code onPersistFailure} has no effect: a node that cannot write gives up its leadership. */
     protected DurableStateBehavior(PersistenceId persistenceId, BackoffSupervisorStrategy onPersistFailure) {
-        super(persistenceId);
+        super(persistenceId, List.of("onPersistFailure"));
     }
 
     @Override

@@ -105,7 +105,7 @@ public final class EntityActor<Command> {
         this.home = home;
     }
 
-    ActorSystem<?> system() {
+    public ActorSystem<?> system() {
         return system;
     }
 

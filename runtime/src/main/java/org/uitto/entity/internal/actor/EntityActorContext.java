@@ -84,6 +84,13 @@ public final class EntityActorContext<Command> implements InvocationHandler {
                 throw new UnsupportedBehaviorException(
                         "An entity cannot run inside the interceptor " + interceptor + "." + GUIDE);
             }
+            if (handler.collected != null) {
+                Inside.ignore(
+                        handler.collected,
+                        interceptor.endsWith("Supervisor")
+                                ? "supervise"
+                                : interceptor.contains("Mdc") ? "withMdc" : "logMessages");
+            }
             started = intercepted.nestedBehavior();
         }
         if (handler.collected == null) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Terminated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +108,7 @@ final class ActivationHandler<Command> {
         }
         List<PostCommitSideEffect<EntityTable>> steps = new ArrayList<>(Inside.steps(effect));
         steps.removeIf(ActivationHandler::concernsActivation);
-        return Barriers.add(Inside.effect(events, steps), after -> {
+        Consumer<EntityTable> onComplete = after -> {
             if (unstashed != null) {
                 activation.unstashed = null;
             }
@@ -119,7 +120,14 @@ final class ActivationHandler<Command> {
             } else if (has(effect, UnstashAll.class)) {
                 activations.unstashAll(activation);
             }
-        });
+        };
+        if (source != Source.CLIENT
+                && events.isEmpty()
+                && steps.isEmpty()) { // Usually stashed again, which needs no quorum.
+            onComplete.accept(entities);
+            return none;
+        }
+        return Barriers.add(Inside.effect(events, steps), onComplete);
     }
 
     /** Returns whether the next command could observe that {@code effect} is not complete, or act on its uncommitted events. */
@@ -208,8 +216,8 @@ final class ActivationHandler<Command> {
             return none;
         } else if (message == Step.STOP) {
             return stop(entities, activation);
-        } else if (activation.evicted != null) {
-            return Barriers.add(none, after -> activations.stopAndResume(activation, after, Duration.ZERO));
+        } else if (message == Step.RESTART || activation.evicted != null) {
+            return restart(entities, activation);
         } else if (message == Step.UNSTASH) {
             return unstash(entities, activation);
         } else if (message instanceof ClusterSharding.Passivate<?> request
@@ -267,6 +275,32 @@ final class ActivationHandler<Command> {
         }
         activation.stopTimer = activations.after(STOP_TIMEOUT, () -> activations.next(activation, Step.STOP));
         return receive(entities, activation, stopMessage.get(), Source.SELF);
+    }
+
+    /** An entity that has deleted itself is no longer remembered. */
+    private Effect<EntityEvent, EntityTable> restart(EntityTable entities, Activation<Command> activation) {
+        boolean isForgotten = activation.evicted != null
+                && entities.mailboxOf(activation.id).isRemembered()
+                && entities.findOwned(definition.key, activation.id) == null;
+        return Barriers.add(
+                isForgotten ? definition.Effect().persist(new Remembered(activation.id, false)) : none,
+                after -> activations.stopAndResume(activation, after, Duration.ZERO));
+    }
+
+    /** Reports a message of an entity's actor that is lost. If it might succeed later, the entity restarts, as after a failed write in Pekko. */
+    void onRejected(ActivationCommand<Command> command, String reason, boolean isTemporary) {
+        Activation<Command> activation = activations.find(command.entityId());
+        if (activation == null) {
+            return;
+        }
+        if (!(command.message() instanceof Step)) {
+            activation.instance.actor().drop(command.message());
+        }
+        activations.logDrop(activation, command.message(), "it was rejected: " + reason);
+        if (isTemporary && activation.stopTimer.isCancelled()) {
+            activation.stopTimer = activations.after(
+                    definition.activation.restartBackoff(), () -> activations.next(activation, Step.RESTART));
+        }
     }
 
     private Effect<EntityEvent, EntityTable> stop(EntityTable entities, Activation<Command> activation) {

@@ -292,15 +292,19 @@ final class Activations<Command> {
         } catch (IllegalStateException e) {
             LOG.error("Entity {} of {} drops a stashed command", activation.id, definition.key.name(), e);
         }
+        logDrop(activation, command, reason);
+        activation.instance.actor().drop(command);
+    }
+
+    void logDrop(Activation<Command> activation, Object command, String reason) {
         if (!activation.hasLoggedDrop) {
             activation.hasLoggedDrop = true;
             LOG.warn(
-                    "A stashed {} of entity {} of {} becomes a dead letter, because {}",
+                    "A {} for entity {} of {} is dropped, because {}",
                     command.getClass().getName(),
                     activation.id,
                     definition.key.name(),
                     reason);
         }
-        activation.instance.actor().drop(command);
     }
 }

@@ -32,6 +32,9 @@ final class ActiveEntityCache<Command> {
     /** Its events are replayed when their number reaches its size divided by this, which keeps the cost per event constant. */
     private static final int VALUES_PER_DEFERRED_EVENT = 8;
 
+    /** This many events of each class are replayed at once, which reveals a handler that is unfit for changes in place. */
+    private static final int FIRST_EVENTS = 3;
+
     /**
      * An active entity.
      *
@@ -62,6 +65,9 @@ final class ActiveEntityCache<Command> {
     private BooleanSupplier isMemoryFull = () -> false;
     private boolean hasLoggedPassivationFailure;
     private boolean hasLoggedLostChange;
+
+    /** How many events of each class were applied in place, up to {@link #FIRST_EVENTS}. */
+    private final Map<Class<?>, Integer> eventCounts = new HashMap<>();
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
     ActiveEntityCache(
@@ -228,12 +234,15 @@ final class ActiveEntityCache<Command> {
             ReplayedState version = ReplayedState.after(
                     Objects.requireNonNull(before.record), change, codec, () -> detachedInstance(id));
             EntityRecord deferred = EntityRecord.of(version, times, sequenceNr);
-            boolean isReplayDue = version.events().size() >= instance.ownedSize / VALUES_PER_DEFERRED_EVENT
-                    && !instance.behavior().hasChanges();
-            put(
-                    id,
-                    new ActiveEntity<>(
-                            deferred, isReplayDue ? replay(instance, deferred, state) : state, instance, true));
+            boolean isNewClass = eventCounts.getOrDefault(change.event().getClass(), 0) < FIRST_EVENTS;
+            boolean isReplayDue =
+                    (isNewClass || version.events().size() >= instance.ownedSize / VALUES_PER_DEFERRED_EVENT)
+                            && !instance.behavior().hasChanges();
+            Object after = isReplayDue ? replay(instance, deferred, state) : state;
+            if (isNewClass && isReplayDue) {
+                eventCounts.merge(change.event().getClass(), 1, Integer::sum);
+            }
+            put(id, new ActiveEntity<>(deferred, after, instance, true));
             return deferred;
         }
         EntityRecord record = EntityRecord.of(before.instance.behavior().toSnapshot(state), times, sequenceNr);
@@ -263,6 +272,8 @@ final class ActiveEntityCache<Command> {
 
     /** Continues with the state that the events alone lead to. */
     private Object replay(EntityInstance<Command> instance, EntityRecord record, Object changed) {
+        instance.behavior().markChanged(); // In case the replay fails.
+
         if (!hasLoggedLostChange
                 && !record.hasStateOf(new EntityRecord(instance.behavior().toSnapshot(changed)), codec)) {
             hasLoggedLostChange = true;

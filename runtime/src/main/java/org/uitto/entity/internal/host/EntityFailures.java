@@ -169,9 +169,12 @@ final class EntityFailures<Command> {
     }
 
     private FailedEntityRecord lastGood(String id, @Nullable EntityRecord record) {
+        if (record != null && record.orFailed(id) instanceof FailedEntityRecord failed) {
+            return failed;
+        }
         return record == null
                 ? FailedEntityRecord.of(id, null, EntityRecord.NO_TIMERS, 0)
-                : FailedEntityRecord.of(id, retained(record.form()), record.times(), record.sequenceNr());
+                : FailedEntityRecord.of(id, retained(record.form(), codec), record.times(), record.sequenceNr());
     }
 
     private Failure failure(EntityEvent event, Throwable cause, boolean logs) {
@@ -203,11 +206,11 @@ final class EntityFailures<Command> {
     }
 
     private EntityEvent retained(EntityEvent event) {
-        return event instanceof Happened happened ? happened.withEvent(retained(happened.event())) : event;
+        return event instanceof Happened happened ? happened.withEvent(retained(happened.event(), codec)) : event;
     }
 
     /** Returns a state or an event in serialized form, if possible. */
-    private Object retained(Object value) {
+    static Object retained(Object value, KryoCodec codec) {
         try {
             return value instanceof StoredValue
                     ? value

@@ -59,7 +59,7 @@ public final class EntityInstance<Command> {
 
     /** Returns whether nothing looks at a state once the next event has been applied to it. */
     boolean mayChangeInPlace() {
-        return behavior.isPersistentBehavior() && timers == null && deletable == null;
+        return behavior.isPersistentBehavior() && !behavior.isDurableState() && timers == null && deletable == null;
     }
 
     boolean handlesStop() {

@@ -155,9 +155,10 @@ final class EntityStateMachine<Command>
                     : timers.onTimer(entities, fired);
         } else if (command instanceof Delete<Command> delete) {
             String id = delete.entityId();
-            return entities.findOwned(key, id) == null
+            boolean exists = entities.findOwned(key, id) != null;
+            return !exists && entities.mailboxOf(id).isEmpty()
                     ? effects.reply(delete.replyTo(), false)
-                    : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> true);
+                    : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> exists);
         } else if (command instanceof EntityCommand.Erase<Command> erase) {
             return onErase(entities, erase);
         } else if (command instanceof Count<Command> count) {
@@ -265,6 +266,13 @@ final class EntityStateMachine<Command>
     @Override
     public void onLeading(Mailboxes<EntityCommand<Command>> ofTerm) {
         mailboxes = ofTerm;
+    }
+
+    @Override
+    public void onRejected(EntityCommand<Command> command, String reason, boolean isTemporary) {
+        if (leader != null && command instanceof ActivationCommand<Command> own) {
+            leader.onRejected(own, reason, isTemporary);
+        }
     }
 
     @Override

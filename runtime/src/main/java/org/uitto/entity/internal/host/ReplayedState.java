@@ -1,7 +1,9 @@
 package org.uitto.entity.internal.host;
 
 import java.util.function.Supplier;
+import org.uitto.entity.EntityEvent;
 import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.NumberedEvent;
 import scala.collection.SeqOps;
@@ -38,5 +40,16 @@ record ReplayedState(
             state = behavior.apply(state, event);
         }
         return behavior.toSnapshot(state);
+    }
+
+    @Override
+    public FailedEntityRecord asFailed(String entityId) {
+        FailedEntityRecord failed = FailedEntityRecord.of(
+                entityId, EntityFailures.retained(base.form(), codec), base.times(), base.sequenceNr());
+        for (NumberedEvent event : CollectionConverters.asJava(events)) {
+            failed = failed.with(
+                    new EntityEvent.Happened(entityId, event.withEvent(EntityFailures.retained(event.event(), codec))));
+        }
+        return failed;
     }
 }

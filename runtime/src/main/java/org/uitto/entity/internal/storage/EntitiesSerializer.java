@@ -124,14 +124,15 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
             limits.writeCount(output, records.size());
             for (Map.Entry<String, EntityRecord> record : records) {
                 output.writeString(record.getKey());
-                if (record.getValue().sequenceNr() > 0) {
+                EntityRecord value = record.getValue().orFailed(record.getKey());
+                if (value.sequenceNr() > 0) {
                     kryo.writeClass(output, NumberedEvent.class);
-                    output.writeVarLong(record.getValue().sequenceNr(), true);
+                    output.writeVarLong(value.sequenceNr(), true);
                 }
-                if (record.getValue() instanceof FailedEntityRecord failed) {
+                if (value instanceof FailedEntityRecord failed) {
                     failed.write(output, limits, schemas);
                 } else {
-                    record.getValue().write(kryo, output);
+                    value.write(kryo, output);
                 }
             }
         }

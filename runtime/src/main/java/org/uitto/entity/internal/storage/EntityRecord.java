@@ -23,6 +23,9 @@ public class EntityRecord {
     /** A state that is computed when it is needed, on any thread. */
     public interface Deferred {
         Object compute();
+
+        /** Returns what it is computed from, for when that fails. */
+        FailedEntityRecord asFailed(String entityId);
     }
 
     /** The state, its {@link RestingValue serialized form}, or a {@link Deferred}. */
@@ -78,6 +81,19 @@ public class EntityRecord {
             return state;
         }
         return form;
+    }
+
+    /** Returns this record, or that of a failed entity if its state is deferred and cannot be computed. */
+    public final EntityRecord orFailed(String entityId) {
+        Deferred deferred = deferred();
+        if (deferred != null) {
+            try {
+                form = deferred.compute();
+            } catch (RuntimeException e) {
+                return deferred.asFailed(entityId);
+            }
+        }
+        return this;
     }
 
     /** Returns what will compute the state; null if that is not needed. */

@@ -1,9 +1,11 @@
 package org.uitto.entity.internal.timers;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -22,7 +24,9 @@ import org.uitto.entity.internal.timers.NestedBehaviorTimers.Due;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.Inside;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /** Fires the timers of entities on the leader, in the order of their deadlines. */
 public final class EntityTimers<Command> {
@@ -97,7 +101,10 @@ public final class EntityTimers<Command> {
         Effect<EntityEvent, EntityTable> effect = retryMillis == null
                 ? fire(entities, record, timer, now)
                 : set(id, postponed(record, timer, now + retryMillis));
-        return effect.thenRun(() -> inFlight.remove(timer));
+        // The first step, because a barrier must stay the last.
+        List<PostCommitSideEffect<EntityTable>> steps = new ArrayList<>(Inside.steps(effect));
+        steps.add(0, new PostCommitSideEffect.Run<>(after -> inFlight.remove(timer)));
+        return Inside.effect(Inside.events(effect), steps);
     }
 
     private Effect<EntityEvent, EntityTable> fire(

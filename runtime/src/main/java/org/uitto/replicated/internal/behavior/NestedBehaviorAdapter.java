@@ -65,6 +65,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     private final @Nullable StoredFormAdapter<Event, State> storedForm;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
     private boolean isApplying;
+    private boolean isChanged;
 
     /** The events that have changed an {@linkplain #own owned} state, and that the host has not taken yet. */
     private @Nullable Queue<NumberedEvent> changes;
@@ -166,6 +167,7 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
     /** Returns a copy of {@code state} that its handlers change in place from now on. The host must {@linkplain #takeChange take} each change. */
     public State own(State state) {
         changes = new ArrayDeque<>(1);
+        isChanged = false;
         return behavior.own(state);
     }
 
@@ -176,7 +178,12 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
 
     /** Returns whether the owned state has a change that was not taken, as after a rejected command. */
     public boolean hasChanges() {
-        return changes != null && !changes.isEmpty();
+        return changes != null && (isChanged || !changes.isEmpty());
+    }
+
+    /** Records that the owned state may have a change without an event. */
+    public void markChanged() {
+        isChanged = true;
     }
 
     /** Abandons the owned state. */
@@ -222,7 +229,9 @@ public final class NestedBehaviorAdapter<Command, Event, State> {
         }
         long sequenceNr = host.lastSequenceNr();
         setSequenceNr(sequenceNr);
+        isChanged = true; // If the handler throws.
         Effect<Event, State> effect = commandHandler.apply(state, command);
+        isChanged = false;
         State after = state;
         List<Event> own = behavior.owns(state)
                 ? Inside.events(effect).stream().map(behavior::detach).toList()

@@ -15,6 +15,9 @@ public interface Lifecycle<Command, State> {
     /** Passes the mailboxes of a new leadership, before that is signaled. */
     default void onLeading(Mailboxes<Command> mailboxes) {}
 
+    /** Reports that a command from {@link Mailboxes#add} was rejected, for a reason that may pass if it {@code isTemporary}. */
+    default void onRejected(Command command, String reason, boolean isTemporary) {}
+
     /** Called when a replica that was the leader has terminated. */
     default void onStopped(State state) {}
 

@@ -2,7 +2,9 @@ package org.uitto.replicated.internal.replica;
 
 import com.esotericsoftware.kryo.io.Input;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
@@ -29,6 +31,11 @@ final class CommandBatchHandler<Command, Event, State> {
     private final GroupId group;
     private final NodeId self;
     private final CommandTracing tracing;
+
+    private record Decoded(CommandBatch batch, LocalCommands commands) {}
+
+    /** The batch that each blocked session continues with, after each of its commands. */
+    private final Map<LeaderSession, Decoded> unfinished = new WeakHashMap<>();
 
     /** @param self this node */
     CommandBatchHandler(ValueCodec codec, GroupId group, NodeId self, CommandTracing tracing) {
@@ -60,19 +67,30 @@ final class CommandBatchHandler<Command, Event, State> {
             LeaderSession session,
             CommandBatch batch,
             long fromNumber) {
-        LocalCommands decoded = batch.payload() instanceof LocalCommands local
-                ? local
-                : decode(batch, (SerializedCommands) batch.payload());
+        LocalCommands decoded = commandsOf(session, batch);
         long firstNumber = batch.header().firstNumber();
         leadership.beginBatch();
         for (long number = fromNumber; number < firstNumber + decoded.count(); number++) {
             Object command = decoded.commands().get((int) (number - firstNumber));
             if (!leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {
                 session.queue(number, batch);
+                if (leadership.isBlocked(session)) {
+                    unfinished.put(session, new Decoded(batch, decoded));
+                }
                 return false;
             }
         }
         return true;
+    }
+
+    private LocalCommands commandsOf(LeaderSession session, CommandBatch batch) {
+        Decoded earlier = unfinished.remove(session);
+        if (earlier != null && earlier.batch().header().equals(batch.header())) {
+            return earlier.commands();
+        }
+        return batch.payload() instanceof LocalCommands local
+                ? local
+                : decode(batch, (SerializedCommands) batch.payload());
     }
 
     /** Deserializes commands. An unreadable one is replaced by its {@link CodecException}. */

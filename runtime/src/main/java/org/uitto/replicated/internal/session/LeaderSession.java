@@ -2,10 +2,12 @@ package org.uitto.replicated.internal.session;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 
@@ -36,6 +38,9 @@ public final class LeaderSession {
     /** The queued number for which an acknowledgement was last requested. */
     private long requestedFor;
 
+    /** Tests whether the proxy has completed a command before an earlier one. */
+    private LongPredicate isComplete = number -> false;
+
     long latestAttempt;
     private boolean isIdle;
 
@@ -64,6 +69,19 @@ public final class LeaderSession {
         firstUnanswered = Math.max(firstUnanswered, number);
         nextNumber = Math.max(nextNumber, number);
         results.discardBelow(number);
+        skipCompleted();
+    }
+
+    /** Records which commands the proxy has completed. It does not send them again. */
+    public void acknowledge(ReplicaInput.Acknowledgement acknowledgement) {
+        isComplete = acknowledgement::covers;
+        acknowledge(acknowledgement.firstUnanswered());
+    }
+
+    private void skipCompleted() {
+        while (isComplete.test(nextNumber)) {
+            nextNumber++;
+        }
     }
 
     /** Keeps the commands of {@code batch} from {@code number} on until it is their turn. */
@@ -99,6 +117,7 @@ public final class LeaderSession {
     /** Ends the turn of a command that has been handled, now or earlier. */
     public void onHandled(long number) {
         nextNumber = Math.max(nextNumber, number + 1);
+        skipCompleted();
     }
 
     /** Makes the next command wait until the proxy has the result of {@code number}. */

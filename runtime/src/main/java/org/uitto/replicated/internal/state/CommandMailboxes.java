@@ -86,17 +86,13 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
         return new QueuedCommand<>(null, origin, command, entities.addresseeOf(command));
     }
 
-    /** A command whose effect is decided stays the first, because that effect depends on the present state. */
     void enqueue(QueuedCommand<Command, Event, State> queued, boolean isFirst) {
         Mailbox mailbox = byEntity.computeIfAbsent(queued.entityId, added -> new Mailbox());
-        if (!isFirst) {
-            mailbox.commands.add(queued);
-        } else if (mailbox.commands.isEmpty() || mailbox.commands.element().effect == null) {
+        queued.hasLeftSession = true;
+        if (isFirst) {
             mailbox.commands.addFirst(queued);
         } else {
-            QueuedCommand<Command, Event, State> decided = mailbox.commands.remove();
-            mailbox.commands.addFirst(queued);
-            mailbox.commands.addFirst(decided);
+            mailbox.commands.add(queued);
         }
         if (queued.session != null) {
             bySession
@@ -159,7 +155,7 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
     QueuedCommand<Command, Event, State> poll() {
         for (Iterator<@Nullable String> turns = ready.iterator(); turns.hasNext(); ) {
             Mailbox mailbox = Objects.requireNonNull(byEntity.get(turns.next()));
-            if (!mailbox.commands.element().awaitsAcknowledgement()) {
+            if (!mailbox.commands.isEmpty()) {
                 turns.remove();
                 QueuedCommand<Command, Event, State> next = mailbox.commands.remove();
                 update(next.entityId, mailbox);

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -34,13 +33,13 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
-import org.uitto.replicated.internal.protocol.ProxyInput.RequestAcknowledgement;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -228,7 +227,7 @@ public final class LeaderTermState<Command, Event, State> {
         deliveries.onAcknowledged(acknowledgement);
         LeaderSession session = deduplicator.find(acknowledgement.session(), timeMillis);
         if (session != null) {
-            session.acknowledge(acknowledgement.firstUnanswered());
+            session.acknowledge(acknowledgement);
         }
         return session;
     }
@@ -293,19 +292,9 @@ public final class LeaderTermState<Command, Event, State> {
                 return;
             } else if (next.isGivenUp()) {
                 next.origin.handling().ended("given-up");
-            } else if (!runHandler(next)) {
-                awaitAcknowledgement(next);
+            } else {
+                runHandler(next);
             }
-        }
-    }
-
-    private void awaitAcknowledgement(QueuedCommand<Command, Event, State> queued) {
-        mailboxes.enqueue(queued, true);
-        CommandOrigin origin = queued.origin;
-        if (origin.header().acknowledges()) {
-            replies.tell(
-                    origin.proxy(),
-                    new RequestAcknowledgement(term, origin.header().session(), origin.number() - 1, false));
         }
     }
 
@@ -374,11 +363,8 @@ public final class LeaderTermState<Command, Event, State> {
         } else if (isOccupied || (queued.entityId == null && mailboxes.hasCommandsOf(session))) {
             blockedSessions.add(session);
             return false;
-        } else if (!runHandler(queued)) {
-            if (!Barriers.isIn(Objects.requireNonNull(queued.effect))) {
-                return false;
-            }
-            awaitAcknowledgement(queued); // Its handler may have acted, so it is not called again.
+        } else {
+            return runHandler(queued);
         }
         return true;
     }
@@ -393,7 +379,7 @@ public final class LeaderTermState<Command, Event, State> {
                         : "");
     }
 
-    /** Runs the command handler. Returns false if its effect has to wait for an acknowledgement of its proxy. */
+    /** Runs the command handler. Returns false if its effect is discarded, because the command has to wait in its session. */
     private boolean runHandler(QueuedCommand<Command, Event, State> queued) {
         LeaderSession session = queued.session;
         CommandOrigin origin = queued.origin;
@@ -401,15 +387,12 @@ public final class LeaderTermState<Command, Event, State> {
         String entityId = queued.entityId;
         Rejection rejection;
         try {
-            Effect<Event, State> effect = queued.effect != null && Barriers.isIn(queued.effect)
-                    ? queued.effect
-                    : machine.handle(speculative, command);
-            queued.effect = effect;
+            Effect<Event, State> effect = machine.handle(speculative, command);
             if (!Inside.events(effect).isEmpty()) {
-                return propose(session, origin, entityId, effect, command);
+                return propose(queued, effect);
             } else if (session == null || !EffectRunner.hasSideEffects(origin, effect)) {
                 awaitConfirmation(session, resultOf(origin, effect), entityId, effect);
-            } else if (logOutdatedResults(session, origin, entityId)) {
+            } else if (logOutdatedResults(session, queued, effect)) {
                 // The entry keeps the next leader from repeating the side effects.
                 ReadOnlyResult result = resultOf(origin, effect);
                 log(result, entityId, effect, result.toResult(CommandResult.ANY_ATTEMPT));
@@ -427,7 +410,7 @@ public final class LeaderTermState<Command, Event, State> {
             rejections.logRejection(command, "was not handled: its handler failed", e);
             rejection = Rejection.of("Its handler failed: " + ApplicationExceptionPolicy.describe(e));
         }
-        reject(session, origin, entityId, rejection);
+        reject(queued, rejection);
         return true;
     }
 
@@ -438,6 +421,14 @@ public final class LeaderTermState<Command, Event, State> {
     private void reject(
             @Nullable LeaderSession session, CommandOrigin origin, @Nullable String entityId, Rejection reason) {
         awaitConfirmation(session, new ReadOnlyResult(origin, null, reason, replySerializer), entityId, noEffect);
+    }
+
+    private void reject(QueuedCommand<Command, Event, State> queued, Rejection reason) {
+        if (queued.session == null) {
+            machine.lifecycle().onRejected(queued.command, reason.message(), reason.code() == ErrorCode.MEMORY_LIMIT);
+        } else {
+            reject(queued.session, queued.origin, queued.entityId, reason);
+        }
     }
 
     private void addPending(HandledCommand<Event, State> handled) {
@@ -500,17 +491,22 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     /**
-     * Logs the results that the command of {@code origin} would outdate; see {@link ReadOnlyResults}. Returns false if the command has to
+     * Logs the results that a command would outdate; see {@link ReadOnlyResults}. Returns false if the command has to
      * wait for their acknowledgement instead.
      */
-    private boolean logOutdatedResults(LeaderSession session, CommandOrigin origin, @Nullable String entityId)
+    private boolean logOutdatedResults(
+            LeaderSession session, QueuedCommand<Command, Event, State> queued, Effect<Event, State> effect)
             throws CodecException {
+        CommandOrigin origin = queued.origin;
+        String entityId = queued.entityId;
         List<ReadOnlyResult> outdated = session.results().outdatedBy(entityId, origin.number());
         if (outdated.isEmpty()) {
             return true;
         }
         long maxTotalBytes = origin.header().acknowledges() ? MAX_LOGGED_RESULT_BYTES : Long.MAX_VALUE;
-        if (!ReadOnlyResults.canLog(outdated, maxStoredReplyBytes(), maxTotalBytes)) {
+        // In a mailbox it would delay other clients, and a handler with a barrier may have acted.
+        boolean mayWait = !queued.hasLeftSession && !Barriers.isIn(effect);
+        if (mayWait && !ReadOnlyResults.canLog(outdated, maxStoredReplyBytes(), maxTotalBytes)) {
             session.awaitAcknowledgement(
                     outdated.get(outdated.size() - 1).origin().number());
             return false;
@@ -556,13 +552,11 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     /** Proposes the events of {@code effect}, or rejects the command. Returns false if it has to wait in its session. */
-    private boolean propose(
-            @Nullable LeaderSession session,
-            CommandOrigin origin,
-            @Nullable String entityId,
-            Effect<Event, State> effect,
-            Command command)
+    private boolean propose(QueuedCommand<Command, Event, State> queued, Effect<Event, State> effect)
             throws CodecException {
+        LeaderSession session = queued.session;
+        CommandOrigin origin = queued.origin;
+        String entityId = queued.entityId;
         List<Event> events = Inside.events(effect);
         State after = speculative;
         for (Event event : events) {
@@ -577,22 +571,23 @@ public final class LeaderTermState<Command, Event, State> {
                         ? Optional.empty()
                         : setup.memory().rejection(machine.inspector().growth(speculative, events, after));
         if (lackOfMemory.isPresent()) {
-            reject(session, origin, entityId, lackOfMemory.get());
+            reject(queued, lackOfMemory.get());
             return true;
-        } else if (session != null && !logOutdatedResults(session, origin, entityId)) {
+        } else if (session != null && !logOutdatedResults(session, queued, effect)) {
             return false;
         } else if (session == null && entityId != null && Barriers.isIn(effect)) {
             logResultsOf(entityId);
         }
         Object reply = EffectRunner.replyFor(origin, effect, after);
         CommandEntry written = entries.write(
-                origin, timeMillis, events, reply == null ? Optional.empty() : serializeReply(reply, origin, command));
+                origin,
+                timeMillis,
+                events,
+                reply == null ? Optional.empty() : serializeReply(reply, origin, queued.command));
         SizeLimit limit = setup.limits().eventsFor(origin, written.reply());
         if (entries.lengthBytes() > limit.maxBytes()) {
             reject(
-                    session,
-                    origin,
-                    entityId,
+                    queued,
                     Rejection.of("Its events and its reply have " + entries.lengthBytes() + " bytes or more; "
                             + limit.inWords()));
             return true;

@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.state;
 
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.LeaderSession;
 
@@ -18,19 +17,14 @@ final class QueuedCommand<Command, Event, State> {
     /** Has the latest attempt. */
     CommandOrigin origin;
 
-    /** Its effect, if that waits until the proxy has acknowledged the earlier results. */
-    @Nullable
-    Effect<Event, State> effect;
+    /** Whether it has entered a mailbox, so that its session has continued without it. */
+    boolean hasLeftSession;
 
     QueuedCommand(@Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
         this.session = session;
         this.origin = origin;
         this.command = command;
         this.entityId = entityId;
-    }
-
-    boolean awaitsAcknowledgement() {
-        return effect != null && session != null && session.firstUnanswered() < origin.number();
     }
 
     /** Returns whether its proxy has stopped waiting for it. */

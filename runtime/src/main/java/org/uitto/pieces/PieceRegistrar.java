@@ -1,16 +1,16 @@
 package org.uitto.pieces;
 
-import com.esotericsoftware.kryo.Kryo;
+import static org.uitto.format.internal.WireFormat.BOOLEAN;
+import static org.uitto.format.internal.WireFormat.TEXT;
+import static org.uitto.format.internal.WireFormat.VAR_INT;
+import static org.uitto.format.internal.WireFormat.VAR_LONG;
+import static org.uitto.format.internal.WireFormat.fields;
+
 import com.esotericsoftware.kryo.KryoException;
-import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
-import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.kryo.ActorRefSerializer;
-import org.uitto.kryo.KryoLimits;
+import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
-import org.uitto.log.store.LogLayout;
 import org.uitto.pieces.PieceMessage.Ack;
 import org.uitto.pieces.PieceMessage.Chunk;
 
@@ -27,65 +27,23 @@ public final class PieceRegistrar implements KryoRegistrar {
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(
-                Chunk.class, CHUNK, new ChunkSerializer(registrations.actorRefs(), registrations.limits()));
-        registrations.register(Ack.class, ACK, new AckSerializer());
+        WireFormat<?> ref = WireFormat.ref(registrations.actorRefs());
+        WireFormat<byte[]> bytes = WireFormat.bytes(registrations.limits());
+        WireFormat<Chunk> chunk = fields(Chunk.class, ref, VAR_LONG, TEXT, BOOLEAN, VAR_INT, VAR_INT, VAR_INT, bytes);
+        WireFormat<Integer> signedInt =
+                WireFormat.of((output, value) -> output.writeVarInt(value, false), input -> input.readVarInt(false));
+        registrations.register(Chunk.class, CHUNK, chunk.as(PieceRegistrar::validated, sent -> sent));
+        registrations.register(Ack.class, ACK, fields(Ack.class, VAR_LONG, signedInt));
         registrations.register(
                 MessageBatch.class, MessageBatchSerializer.ID, new MessageBatchSerializer(registrations.limits()));
     }
 
-    private static final class ChunkSerializer extends ImmutableSerializer<Chunk> {
-        private final ActorRefSerializer refs;
-        private final KryoLimits limits;
-
-        ChunkSerializer(ActorRefSerializer refs, KryoLimits limits) {
-            this.refs = refs;
-            this.limits = limits;
+    private static Chunk validated(Chunk chunk) {
+        int total = chunk.totalBytes();
+        if (total < 1 || chunk.offset() < 0 || chunk.offset() > total - chunk.bytes().length) {
+            throw new KryoException("Invalid chunk: " + chunk.bytes().length + " bytes at offset " + chunk.offset()
+                    + " of a message of " + total + " bytes");
         }
-
-        @Override
-        public void write(Kryo kryo, Output output, Chunk chunk) {
-            refs.writeRef(output, chunk.from());
-            output.writeVarLong(chunk.number(), true);
-            output.writeString(chunk.to());
-            output.writeBoolean(chunk.isUrgent());
-            output.writeVarInt(chunk.type(), true);
-            output.writeVarInt(chunk.totalBytes(), true);
-            output.writeVarInt(chunk.offset(), true);
-            output.writeVarInt(chunk.bytes().length, true);
-            output.writeBytes(chunk.bytes());
-        }
-
-        @Override
-        public Chunk read(Kryo kryo, Input input, Class<? extends Chunk> type) {
-            Chunk chunk = new Chunk(
-                    refs.readRef(input),
-                    input.readVarLong(true),
-                    LogLayout.text(input),
-                    input.readBoolean(),
-                    input.readVarInt(true),
-                    input.readVarInt(true),
-                    input.readVarInt(true),
-                    input.readBytes(limits.readLength(input)));
-            int total = chunk.totalBytes();
-            if (total < 1 || chunk.offset() < 0 || chunk.offset() > total - chunk.bytes().length) {
-                throw new KryoException("Invalid chunk: " + chunk.bytes().length + " bytes at offset " + chunk.offset()
-                        + " of a message of " + total + " bytes");
-            }
-            return chunk;
-        }
-    }
-
-    private static final class AckSerializer extends ImmutableSerializer<Ack> {
-        @Override
-        public void write(Kryo kryo, Output output, Ack ack) {
-            output.writeVarLong(ack.number(), true);
-            output.writeVarInt(ack.upTo(), false);
-        }
-
-        @Override
-        public Ack read(Kryo kryo, Input input, Class<? extends Ack> type) {
-            return new Ack(input.readVarLong(true), input.readVarInt(false));
-        }
+        return chunk;
     }
 }

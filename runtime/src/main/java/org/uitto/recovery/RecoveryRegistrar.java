@@ -1,21 +1,19 @@
 package org.uitto.recovery;
 
-import com.esotericsoftware.kryo.Kryo;
-import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
-import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
-import java.util.Map;
+import static org.uitto.format.internal.WireFormat.FIXED_LONG;
+import static org.uitto.format.internal.WireFormat.GROUP;
+import static org.uitto.format.internal.WireFormat.NODE;
+import static org.uitto.format.internal.WireFormat.POSITION;
+import static org.uitto.format.internal.WireFormat.TEXT;
+import static org.uitto.format.internal.WireFormat.fields;
+
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.kryo.ActorRefSerializer;
-import org.uitto.kryo.KryoLimits;
+import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.GroupIdentity;
-import org.uitto.log.NodeId;
-import org.uitto.log.store.LogLayout;
 import org.uitto.recovery.RecoveryMessage.BeginAgain;
 import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
@@ -34,99 +32,16 @@ public final class RecoveryRegistrar implements KryoRegistrar {
 
     @Override
     public void register(KryoRegistrations registrations) {
-        ActorRefSerializer refs = registrations.actorRefs();
-        registrations.register(BeginAgain.class, BEGIN_AGAIN, new BeginAgainSerializer(registrations.limits(), refs));
-        registrations.register(JoinAnew.class, JOIN_ANEW, new JoinAnewSerializer(refs));
-        registrations.register(Identify.class, IDENTIFY, new IdentifySerializer(refs));
-        registrations.register(Outcome.class, OUTCOME, new OutcomeSerializer());
-    }
-
-    private static final class BeginAgainSerializer extends ImmutableSerializer<BeginAgain> {
-        private final KryoLimits limits;
-        private final ActorRefSerializer refs;
-
-        BeginAgainSerializer(KryoLimits limits, ActorRefSerializer refs) {
-            this.limits = limits;
-            this.refs = refs;
-        }
-
-        @Override
-        public void write(Kryo kryo, Output output, BeginAgain order) {
-            LogLayout.writeGroup(output, order.group());
-            LogLayout.writePosition(output, order.last());
-            limits.writeCount(output, order.survivors().size());
-            for (Map.Entry<NodeId, String> survivor : order.survivors().entrySet()) {
-                LogLayout.writeNode(output, survivor.getKey());
-                output.writeString(survivor.getValue());
-            }
-            refs.writeRef(output, order.replyTo());
-        }
-
-        @Override
-        public BeginAgain read(Kryo kryo, Input input, Class<? extends BeginAgain> type) {
-            var group = LogLayout.readGroup(input);
-            var last = LogLayout.readPosition(input);
-            SortedMap<NodeId, String> survivors = new TreeMap<>();
-            for (int left = limits.readCount(input, 2); left > 0; left--) {
-                survivors.put(LogLayout.readNode(input), LogLayout.text(input));
-            }
-            return new BeginAgain(group, last, survivors, refs.readRef(input));
-        }
-    }
-
-    private static final class JoinAnewSerializer extends ImmutableSerializer<JoinAnew> {
-        private final ActorRefSerializer refs;
-
-        JoinAnewSerializer(ActorRefSerializer refs) {
-            this.refs = refs;
-        }
-
-        @Override
-        public void write(Kryo kryo, Output output, JoinAnew order) {
-            LogLayout.writeGroup(output, order.group());
-            output.writeLong(order.successor().value());
-            refs.writeRef(output, order.replyTo());
-        }
-
-        @Override
-        public JoinAnew read(Kryo kryo, Input input, Class<? extends JoinAnew> type) {
-            var group = LogLayout.readGroup(input);
-            return new JoinAnew(group, LogLayout.valid(() -> new GroupIdentity(input.readLong())), refs.readRef(input));
-        }
-    }
-
-    private static final class IdentifySerializer extends ImmutableSerializer<Identify> {
-        private final ActorRefSerializer refs;
-
-        IdentifySerializer(ActorRefSerializer refs) {
-            this.refs = refs;
-        }
-
-        @Override
-        public void write(Kryo kryo, Output output, Identify order) {
-            LogLayout.writeGroup(output, order.group());
-            refs.writeRef(output, order.replyTo());
-        }
-
-        @Override
-        public Identify read(Kryo kryo, Input input, Class<? extends Identify> type) {
-            return new Identify(LogLayout.readGroup(input), refs.readRef(input));
-        }
-    }
-
-    private static final class OutcomeSerializer extends ImmutableSerializer<Outcome> {
-        @Override
-        public void write(Kryo kryo, Output output, Outcome outcome) {
-            output.writeString(outcome.trouble());
-            output.writeLong(outcome.identity().map(GroupIdentity::value).orElse(0L));
-        }
-
-        @Override
-        public Outcome read(Kryo kryo, Input input, Class<? extends Outcome> type) {
-            String trouble = LogLayout.text(input);
-            return new Outcome(
-                    trouble,
-                    Optional.of(input.readLong()).filter(value -> value != 0).map(GroupIdentity::new));
-        }
+        WireFormat<?> ref = WireFormat.ref(registrations.actorRefs());
+        WireFormat<?> survivors = WireFormat.map(NODE, TEXT, TreeMap::new, registrations.limits(), 2);
+        WireFormat<GroupIdentity> identity = FIXED_LONG.as(GroupIdentity::new, GroupIdentity::value);
+        WireFormat<Optional<GroupIdentity>> identityOrZero = FIXED_LONG.as(
+                value -> value == 0 ? Optional.empty() : Optional.of(new GroupIdentity(value)),
+                known -> known.map(GroupIdentity::value).orElse(0L));
+        registrations.register(
+                BeginAgain.class, BEGIN_AGAIN, fields(BeginAgain.class, GROUP, POSITION, survivors, ref));
+        registrations.register(JoinAnew.class, JOIN_ANEW, fields(JoinAnew.class, GROUP, identity, ref));
+        registrations.register(Identify.class, IDENTIFY, fields(Identify.class, GROUP, ref));
+        registrations.register(Outcome.class, OUTCOME, fields(Outcome.class, TEXT, identityOrZero));
     }
 }

@@ -6,8 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.kryo.ActorRefSerializer;
+import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.TaggedFields;
@@ -35,13 +34,9 @@ record MessageRegistry(KryoRegistrations registrations) {
         });
     }
 
-    /** Registers a message that consists of one actor reference. */
-    <T, M> void addRef(Class<T> type, int id, Function<T, ActorRef<M>> ref, Function<ActorRef<M>, T> constructor) {
-        ActorRefSerializer refs = registrations.actorRefs();
-        add(
-                type,
-                id,
-                (output, message) -> refs.writeRef(output, ref.apply(message)),
-                input -> constructor.apply(refs.readRef(input)));
+    /** Registers a record by the formats of its components; see {@link WireFormat#fields}. */
+    <T extends Record> void addFields(Class<T> type, int id, WireFormat<?>... formats) {
+        WireFormat<T> format = WireFormat.fields(type, formats);
+        add(type, id, format::write, format::read);
     }
 }

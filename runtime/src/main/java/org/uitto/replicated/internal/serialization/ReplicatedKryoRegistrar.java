@@ -1,5 +1,12 @@
 package org.uitto.replicated.internal.serialization;
 
+import static org.uitto.format.internal.WireFormat.BOOLEAN;
+import static org.uitto.format.internal.WireFormat.NODE;
+import static org.uitto.format.internal.WireFormat.TEXT;
+import static org.uitto.format.internal.WireFormat.VAR_LONG;
+import static org.uitto.format.internal.WireFormat.constant;
+import static org.uitto.format.internal.WireFormat.ref;
+
 import java.util.BitSet;
 import java.util.Optional;
 import org.uitto.history.EventPage;
@@ -8,7 +15,6 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.Lineage;
-import org.uitto.log.NodeId;
 import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
@@ -89,7 +95,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         KryoLimits limits = registrations.limits();
         MessageRegistry messages = new MessageRegistry(registrations);
         addCommands(messages, refs, limits);
-        addSessions(messages);
+        addSessions(messages, refs);
         addReads(messages, refs, limits);
         addEvents(messages, refs, limits);
         addStatus(messages, refs, limits);
@@ -114,39 +120,31 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                     long index = input.readVarLong(true);
                     return new CommandResults(BatchCodec.readResults(input, limits), index);
                 });
-        messages.addRef(GetLeader.class, GET_LEADER, GetLeader::replyTo, GetLeader::new);
+        messages.addFields(GetLeader.class, GET_LEADER, ref(refs));
         messages.add(
                 LeaderInfo.class,
                 LEADER_INFO,
                 (output, info) -> {
                     PaddedNumber.writeTerm(output, info);
-                    StatusCodec.writeOptional(output, info.contact());
-                    MembershipCodec.writeStrings(output, limits, info.members());
+                    TEXT.optional().write(output, info.contact());
+                    TEXT.list(limits, 1).write(output, info.members());
                     info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                 },
                 input -> {
                     PaddedNumber term = PaddedNumber.read(input);
                     return new LeaderInfo(
                             term.value(),
-                            StatusCodec.readOptional(input),
-                            MembershipCodec.readStrings(input, limits),
+                            TEXT.optional().read(input),
+                            TEXT.list(limits, 1).read(input),
                             term.acceptsChunks(),
                             term.hasLineage() ? Optional.of(LineageSerializer.read(input, limits)) : Optional.empty());
                 });
     }
 
-    private static void addSessions(MessageRegistry messages) {
-        messages.addRef(OpenSession.class, OPEN_SESSION, OpenSession::proxy, OpenSession::new);
-        messages.add(
-                SessionOpened.class,
-                SESSION_OPENED,
-                (output, opened) -> output.writeVarLong(opened.session(), true),
-                input -> new SessionOpened(input.readVarLong(true)));
-        messages.add(
-                SessionUnknown.class,
-                SESSION_UNKNOWN,
-                (output, unknown) -> output.writeVarLong(unknown.attempt(), true),
-                input -> new SessionUnknown(input.readVarLong(true)));
+    private static void addSessions(MessageRegistry messages, ActorRefSerializer refs) {
+        messages.addFields(OpenSession.class, OPEN_SESSION, ref(refs));
+        messages.addFields(SessionOpened.class, SESSION_OPENED, VAR_LONG);
+        messages.addFields(SessionUnknown.class, SESSION_UNKNOWN, VAR_LONG);
         messages.add(
                 RequestAcknowledgement.class,
                 REQUEST_ACKNOWLEDGEMENT,
@@ -264,28 +262,8 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 TAGGED_STATUS,
                 (output, tagged) -> StatusCodec.writeTagged(output, limits, tagged.status()),
                 input -> new TaggedStatus(StatusCodec.readTagged(input, limits)));
-        messages.add(
-                ReplicaInput.GetErasure.class,
-                GET_ERASURE,
-                (output, query) -> {
-                    output.writeString(query.entityId());
-                    refs.writeRef(output, query.replyTo());
-                },
-                input -> new ReplicaInput.GetErasure(LogLayout.text(input), refs.readRef(input)));
-        messages.add(
-                ErasureProgress.class,
-                ERASURE_PROGRESS,
-                (output, progress) -> {
-                    output.writeVarLong(progress.appliedIndex(), true);
-                    output.writeVarLong(progress.erasureIndex(), true);
-                    output.writeVarLong(progress.purgedIndex(), true);
-                    output.writeString(progress.activity());
-                },
-                input -> new ErasureProgress(
-                        input.readVarLong(true),
-                        input.readVarLong(true),
-                        input.readVarLong(true),
-                        LogLayout.text(input)));
+        messages.addFields(ReplicaInput.GetErasure.class, GET_ERASURE, TEXT, ref(refs));
+        messages.addFields(ErasureProgress.class, ERASURE_PROGRESS, VAR_LONG, VAR_LONG, VAR_LONG, TEXT);
     }
 
     private static void addOperations(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {
@@ -297,42 +275,30 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                     refs.writeRef(output, request.replyTo());
                 },
                 input -> new ChangeMembers(MembershipCodec.readChange(input, limits), refs.readRef(input)));
-        messages.add(
+        messages.addFields(
                 MembershipOutcome.class,
                 MEMBERSHIP_OUTCOME,
-                MembershipCodec::writeOutcome,
-                input -> MembershipCodec.readOutcome(input, limits));
-        messages.addRef(TakeSnapshot.class, TAKE_SNAPSHOT, TakeSnapshot::replyTo, TakeSnapshot::new);
-        messages.add(
+                constant(MembershipOutcome.Result.class),
+                StatusCodec.configuration(limits).optional(),
+                TEXT);
+        messages.addFields(TakeSnapshot.class, TAKE_SNAPSHOT, ref(refs));
+        messages.addFields(
                 SnapshotOutcome.class,
                 SNAPSHOT_OUTCOME,
-                (output, outcome) -> {
-                    output.writeString(outcome.result().name());
-                    output.writeVarLong(outcome.index(), true);
-                    StatusCodec.writeOptional(output, outcome.trouble());
-                },
-                input -> new SnapshotOutcome(
-                        LogLayout.valid(() -> SnapshotOutcome.Result.valueOf(LogLayout.text(input))),
-                        input.readVarLong(true),
-                        StatusCodec.readOptional(input)));
-        messages.add(
-                RequestTransfer.class,
-                REQUEST_TRANSFER,
-                (output, request) -> {
-                    StatusCodec.writeOptional(output, request.target().map(NodeId::value));
-                    refs.writeRef(output, request.replyTo());
-                },
-                input -> new RequestTransfer(StatusCodec.readNode(input), refs.readRef(input)));
+                constant(SnapshotOutcome.Result.class),
+                VAR_LONG,
+                TEXT.optional());
+        messages.addFields(RequestTransfer.class, REQUEST_TRANSFER, NODE.optional(), ref(refs));
         messages.add(
                 TransferOutcome.class,
                 TRANSFER_OUTCOME,
                 (output, outcome) -> {
                     output.writeString(outcome.result().name());
-                    StatusCodec.writeOptional(output, outcome.leader().map(NodeId::value));
+                    NODE.optional().write(output, outcome.leader());
                 },
                 input -> new TransferOutcome(
                         LogLayout.valid(() -> TransferOutcome.Result.valueOf(LogLayout.text(input))),
-                        StatusCodec.readNode(input)));
+                        NODE.optional().read(input)));
     }
 
     private static void addReplicaNotices(MessageRegistry messages, KryoLimits limits) {
@@ -341,14 +307,6 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 COMPARISON,
                 (output, comparison) -> StateComparisonCodec.write(output, limits, comparison),
                 input -> StateComparisonCodec.read(input, limits));
-        messages.add(
-                MemoryReport.class,
-                MEMORY_REPORT,
-                (output, report) -> {
-                    output.writeString(report.node());
-                    StatusCodec.writeOptional(output, report.limit());
-                    output.writeBoolean(report.isCritical());
-                },
-                input -> new MemoryReport(LogLayout.text(input), StatusCodec.readOptional(input), input.readBoolean()));
+        messages.addFields(MemoryReport.class, MEMORY_REPORT, TEXT, TEXT.optional(), BOOLEAN);
     }
 }

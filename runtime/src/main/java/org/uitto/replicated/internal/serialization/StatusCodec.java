@@ -1,14 +1,21 @@
 package org.uitto.replicated.internal.serialization;
 
+import static org.uitto.format.internal.WireFormat.NODE;
+import static org.uitto.format.internal.WireFormat.POSITION;
+import static org.uitto.format.internal.WireFormat.TEXT;
+import static org.uitto.format.internal.WireFormat.VAR_INT;
+import static org.uitto.format.internal.WireFormat.VAR_LONG;
+import static org.uitto.format.internal.WireFormat.constant;
+import static org.uitto.format.internal.WireFormat.fields;
+
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
-import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.LogLayout;
@@ -39,18 +46,33 @@ final class StatusCodec {
     private static final int EVENT = 2;
     private static final int ERROR = 3;
 
+    private static final WireFormat<LogStatus> LOG =
+            fields(LogStatus.class, POSITION, POSITION, VAR_LONG, VAR_LONG, POSITION.optional(), VAR_LONG, VAR_LONG);
+    private static final WireFormat<DiskStatus> DISK = fields(DiskStatus.class, VAR_LONG, VAR_LONG, VAR_LONG);
+    private static final WireFormat<PeerStatus> PEER = fields(
+            PeerStatus.class,
+            NODE,
+            VAR_LONG,
+            VAR_LONG,
+            constant(PeerStatus.Mode.class),
+            constant(PeerStatus.Standing.class),
+            VAR_LONG,
+            VAR_LONG,
+            VAR_INT,
+            VAR_LONG);
+
     private StatusCodec() {}
 
     /** Writes the form that every release reads. */
     static void write(Output output, KryoLimits limits, ReplicaStatus status) {
         writeGroup(output, limits, status.group());
-        writeOptional(output, StatusText.encode(status));
+        TEXT.optional().write(output, StatusText.encode(status));
         writeReplica(output, status);
     }
 
     static ReplicaStatus read(Input input, KryoLimits limits) {
         GroupStatus group = readGroup(input, limits);
-        String text = readOptional(input).orElse("");
+        String text = TEXT.optional().read(input).orElse("");
         return StatusText.decode(readReplica(input, group, FailedEntities.NONE, Optional.empty()), text);
     }
 
@@ -116,18 +138,15 @@ final class StatusCodec {
         PaddedNumber.writeWithVersion(output, group.incarnation(), group.version());
         output.writeString(group.role().name());
         output.writeVarLong(group.term(), true);
-        writeOptional(output, group.votedFor().map(NodeId::value));
-        writeOptional(output, group.leader().map(NodeId::value));
-        writeLog(output, group.log());
-        output.writeVarLong(group.disk().writesUnderWay(), true);
-        output.writeVarLong(group.disk().underWayMillis(), true);
-        output.writeVarLong(group.disk().writeCount(), true);
-        writeConfiguration(output, group.configuration());
+        NODE.optional().write(output, group.votedFor());
+        NODE.optional().write(output, group.leader());
+        LOG.write(output, group.log());
+        DISK.write(output, group.disk());
+        configuration(limits).write(output, group.configuration());
         PaddedNumber.writeWithVersion(
                 output, group.configurationIndex(), group.configuration().version());
-        limits.writeCount(output, group.peers().size());
-        group.peers().forEach(peer -> writePeer(output, peer));
-        writeOptional(output, group.transferTarget().map(NodeId::value));
+        PEER.list(limits, MIN_PEER_BYTES).write(output, group.peers());
+        NODE.optional().write(output, group.transferTarget());
         output.writeBoolean(group.quiescent());
     }
 
@@ -137,17 +156,13 @@ final class StatusCodec {
         PaddedNumber incarnation = PaddedNumber.read(input);
         Role role = LogLayout.valid(() -> Role.valueOf(LogLayout.text(input)));
         long term = input.readVarLong(true);
-        Optional<NodeId> votedFor = readNode(input);
-        Optional<NodeId> leader = readNode(input);
-        LogStatus log = readLog(input);
-        DiskStatus disk = new DiskStatus(input.readVarLong(true), input.readVarLong(true), input.readVarLong(true));
-        Configuration configuration = readConfiguration(input, limits);
+        Optional<NodeId> votedFor = NODE.optional().read(input);
+        Optional<NodeId> leader = NODE.optional().read(input);
+        LogStatus log = LOG.read(input);
+        DiskStatus disk = DISK.read(input);
+        Configuration configuration = configuration(limits).read(input);
         PaddedNumber configurationIndex = PaddedNumber.read(input);
-        int peerCount = limits.readCount(input, MIN_PEER_BYTES);
-        List<PeerStatus> peers = new ArrayList<>(peerCount);
-        for (int i = 0; i < peerCount; i++) {
-            peers.add(readPeer(input));
-        }
+        List<PeerStatus> peers = PEER.list(limits, MIN_PEER_BYTES).read(input);
         return new GroupStatus(
                 group,
                 node,
@@ -161,85 +176,17 @@ final class StatusCodec {
                 configuration.speaking(configurationIndex.version()),
                 configurationIndex.value(),
                 peers,
-                readNode(input),
+                NODE.optional().read(input),
                 input.readBoolean(),
                 Optional.empty(),
                 incarnation.version());
     }
 
-    /** Writes the length and the bytes, in the format of protocol version 1 so that 0.1 clients can read them. */
-    static void writeConfiguration(Output output, Configuration configuration) {
-        byte[] bytes = configuration.speaking(ProtocolVersion.FIRST).toBytes();
-        output.writeVarInt(bytes.length, true);
-        output.writeBytes(bytes);
-    }
-
-    /** Reads what {@link #writeConfiguration} wrote. */
-    static Configuration readConfiguration(Input input, KryoLimits limits) {
-        byte[] bytes = input.readBytes(limits.readLength(input));
-        return LogLayout.valid(() -> Configuration.ofBytes(bytes));
-    }
-
-    private static void writeLog(Output output, LogStatus log) {
-        LogLayout.writePosition(output, log.base());
-        LogLayout.writePosition(output, log.last());
-        output.writeVarLong(log.commitIndex(), true);
-        output.writeVarLong(log.durableIndex(), true);
-        output.writeBoolean(log.snapshot().isPresent());
-        log.snapshot().ifPresent(snapshot -> LogLayout.writePosition(output, snapshot));
-        output.writeVarLong(log.snapshotBytes(), true);
-        output.writeVarLong(log.lengthBytes(), true);
-    }
-
-    private static LogStatus readLog(Input input) {
-        LogPosition base = LogLayout.readPosition(input);
-        LogPosition last = LogLayout.readPosition(input);
-        long commitIndex = input.readVarLong(true);
-        long durableIndex = input.readVarLong(true);
-        Optional<LogPosition> snapshot =
-                input.readBoolean() ? Optional.of(LogLayout.readPosition(input)) : Optional.empty();
-        return new LogStatus(
-                base, last, commitIndex, durableIndex, snapshot, input.readVarLong(true), input.readVarLong(true));
-    }
-
-    private static void writePeer(Output output, PeerStatus peer) {
-        LogLayout.writeNode(output, peer.node());
-        output.writeVarLong(peer.matchIndex(), true);
-        output.writeVarLong(peer.nextIndex(), true);
-        output.writeString(peer.mode().name());
-        output.writeString(peer.standing().name());
-        output.writeVarLong(peer.lagEntries(), true);
-        output.writeVarLong(peer.heardMillisAgo(), true);
-        output.writeVarInt(peer.inFlightMessages(), true);
-        output.writeVarLong(peer.inFlightBytes(), true);
-    }
-
-    private static PeerStatus readPeer(Input input) {
-        return new PeerStatus(
-                LogLayout.readNode(input),
-                input.readVarLong(true),
-                input.readVarLong(true),
-                LogLayout.valid(() -> PeerStatus.Mode.valueOf(LogLayout.text(input))),
-                LogLayout.valid(() -> PeerStatus.Standing.valueOf(LogLayout.text(input))),
-                input.readVarLong(true),
-                input.readVarLong(true),
-                input.readVarInt(true),
-                input.readVarLong(true));
-    }
-
-    /** Reads a node id that was written as an optional string. */
-    static Optional<NodeId> readNode(Input input) {
-        return readOptional(input).map(id -> LogLayout.valid(() -> new NodeId(id)));
-    }
-
-    /** Writes a presence flag, followed by the string if present. */
-    static void writeOptional(Output output, Optional<String> text) {
-        output.writeBoolean(text.isPresent());
-        text.ifPresent(output::writeString);
-    }
-
-    /** Reads what {@link #writeOptional} wrote. */
-    static Optional<String> readOptional(Input input) {
-        return input.readBoolean() ? Optional.of(LogLayout.text(input)) : Optional.empty();
+    /** The length and the bytes, in the format of protocol version 1 so that 0.1 clients can read them. */
+    static WireFormat<Configuration> configuration(KryoLimits limits) {
+        return WireFormat.bytes(limits)
+                .as(
+                        Configuration::ofBytes,
+                        members -> members.speaking(ProtocolVersion.FIRST).toBytes());
     }
 }

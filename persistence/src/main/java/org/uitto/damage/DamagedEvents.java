@@ -1,6 +1,7 @@
 package org.uitto.damage;
 
 import java.util.Optional;
+import org.uitto.failure.internal.ExceptionCauses;
 
 /** Marks a journal exception that reports acknowledged events as corrupt or missing. */
 public interface DamagedEvents {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 
 /** Reads {@code uitto.kryo.registrations} and {@code uitto.kryo.registrars}. */
-final class ConfiguredRegistrations {
+record ConfiguredRegistrations(ClassLoader classLoader, RegistrationTableBuilder table) {
     static final String REGISTRATIONS = "uitto.kryo.registrations";
     static final String REGISTRARS = "uitto.kryo.registrars";
 
@@ -29,14 +29,6 @@ final class ConfiguredRegistrations {
                     float.class,
                     double.class)
             .collect(Collectors.toMap(Class::getName, type -> type));
-
-    private final ClassLoader classLoader;
-    private final RegistrationTableBuilder table;
-
-    ConfiguredRegistrations(ClassLoader classLoader, RegistrationTableBuilder table) {
-        this.classLoader = classLoader;
-        this.table = table;
-    }
 
     /** Registers everything that the block {@code uitto.kryo} names, starting with the registrars. */
     void register(Config kryo) {

@@ -3,6 +3,7 @@ package org.uitto.kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.ExceptionCauses;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** Creates serialization exceptions that state the cause, the location in the message and the remedy. */
@@ -49,12 +50,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints) {
 
     /** Returns whether the cause is a buffer overflow. */
     static boolean isOverflow(Throwable cause) {
-        for (Throwable e = cause; e != null; e = e.getCause()) {
-            if (e instanceof KryoBufferOverflowException) {
-                return true;
-            }
-        }
-        return false;
+        return ExceptionCauses.first(KryoBufferOverflowException.class, cause).isPresent();
     }
 
     private static UnwritableObjectException unwritable(RegisteredType type, String reason, @Nullable Throwable cause) {
@@ -69,16 +65,9 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints) {
                         + ") could not be read, at byte " + position + ": "
                         + (isTooDeep(cause) ? "nested deeper than " + limits.describeMaxDepth() : reason(cause)),
                 cause,
-                unknown(cause));
-    }
-
-    private static @Nullable Omission unknown(Throwable cause) {
-        for (Throwable e = cause; e != null; e = e.getCause()) {
-            if (e instanceof UnknownTypeException unknown) {
-                return unknown.omission();
-            }
-        }
-        return null;
+                ExceptionCauses.first(UnknownTypeException.class, cause)
+                        .map(UnknownTypeException::omission)
+                        .orElse(null));
     }
 
     /** Creates the exception for trailing bytes after an object. */

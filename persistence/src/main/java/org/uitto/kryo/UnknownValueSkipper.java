@@ -14,14 +14,7 @@ import org.uitto.kryo.internal.schema.RecordField;
  * Skips the values of unknown fields. They are not instantiated, so their classes may be unknown too, provided that
  * their schemas are known.
  */
-final class UnknownValueSkipper {
-    private final KryoLimits limits;
-    private final ReadContext context;
-
-    UnknownValueSkipper(KryoLimits limits, ReadContext context) {
-        this.limits = limits;
-        this.context = context;
-    }
+record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
 
     /** Skips the value of {@code part}. */
     void skip(Kryo kryo, Input input, FieldSchema part) {

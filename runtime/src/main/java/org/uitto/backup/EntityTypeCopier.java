@@ -21,7 +21,7 @@ import org.uitto.platform.Platform;
  * instants, so the copy is valid only if no split has advanced meanwhile. A type that was split is copied completely or
  * not at all. Blocks its thread.
  */
-final class EntityTypeCopier {
+record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage<Layout>> layouts) {
     private static final Pattern ENTITY_GROUP = Pattern.compile("entities[0-9]*-(.{1,80})");
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -33,16 +33,6 @@ final class EntityTypeCopier {
     interface GroupCopier {
         /** Returns the reason if the group cannot be copied. Nothing is appended then. */
         Optional<String> copy(GroupId group, boolean needsSnapshot) throws IOException;
-    }
-
-    private final Supplier<CompletionStage<Layout>> layouts;
-    private final Platform platform;
-    private final String type;
-
-    EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage<Layout>> layouts) {
-        this.platform = platform;
-        this.layouts = layouts;
-        this.type = type;
     }
 
     /** Returns the entity type that a group of this name would belong to. */

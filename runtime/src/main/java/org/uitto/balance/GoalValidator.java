@@ -15,22 +15,10 @@ import org.uitto.role.GroupStatus;
 /**
  * Validates a goal against the cluster and describes the problem for the operator, typically a mistyped name or
  * address.
+ *
+ * @param replies the replicas of each node, by address
  */
-final class GoalValidator {
-    private final BalanceGoal goal;
-    private final SortedMap<String, List<GroupStatus>> replies;
-    private final Set<GroupId> groups;
-
-    /**
-     * Creates a validator.
-     *
-     * @param replies the replicas of each node, by address
-     */
-    GoalValidator(BalanceGoal goal, SortedMap<String, List<GroupStatus>> replies, Set<GroupId> groups) {
-        this.goal = goal;
-        this.replies = replies;
-        this.groups = groups;
-    }
+record GoalValidator(BalanceGoal goal, SortedMap<String, List<GroupStatus>> replies, Set<GroupId> groups) {
 
     /**
      * Returns the first problem, if any.

@@ -18,22 +18,10 @@ import org.uitto.replicated.TransferOutcome;
  * Executes one move: a single membership change, then a leadership transfer. Waits only through the system's scheduler,
  * so that it can be simulated.
  */
-final class MoveOperation {
+record MoveOperation(ActorSystem<?> system, Access access, Move move, Duration timeout) {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
-
-    private final ActorSystem<?> system;
-    private final Access access;
-    private final Move move;
-    private final Duration timeout;
-
-    MoveOperation(ActorSystem<?> system, Access access, Move move, Duration timeout) {
-        this.system = system;
-        this.access = access;
-        this.move = move;
-        this.timeout = timeout;
-    }
 
     CompletionStage<MoveOutcome> run() {
         MembershipChange change = MembershipChange.NONE;

@@ -14,21 +14,11 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
 /** Creates the spans of this node's disk writes: one for each traced command in a write. */
-final class DiskWriteSpans {
+record DiskWriteSpans(Tracer tracer, NodeId self, LogProgressObserver times) {
     /** The default limit of links per span in the OpenTelemetry SDK. */
     private static final int MAX_LINKS = 128;
 
     private record Write(GroupId group, long durableNanos) {}
-
-    private final Tracer tracer;
-    private final NodeId self;
-    private final LogProgressObserver times;
-
-    DiskWriteSpans(Tracer tracer, NodeId self, LogProgressObserver times) {
-        this.tracer = tracer;
-        this.self = self;
-        this.times = times;
-    }
 
     /** Creates the spans for {@code entries}, which are durable on this node. */
     void trace(List<TracedEntry> entries) {

@@ -9,22 +9,13 @@ import java.util.function.Consumer;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
-/** Creates the spans of sampled commands. */
-final class OpenTelemetryTracer implements CommandTracer {
-    private final Tracer tracer;
-    private final LogProgressObserver times;
-    private final Consumer<TracedEntry> committed;
-
-    /**
-     * Creates a tracer.
-     *
-     * @param committed receives the committed entries whose disk writes belong to a trace
-     */
-    OpenTelemetryTracer(Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> committed) {
-        this.tracer = tracer;
-        this.times = times;
-        this.committed = committed;
-    }
+/**
+ * Creates the spans of sampled commands.
+ *
+ * @param committed receives the committed entries whose disk writes belong to a trace
+ */
+record OpenTelemetryTracer(Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> committed)
+        implements CommandTracer {
 
     @Override
     public Optional<Call> called(GroupId group, Object command, boolean isRead) {

@@ -12,21 +12,13 @@ import org.uitto.journal.segment.JournalDamagedException.Location;
  * Creates a journal in a directory that has none: the first segment, the checkpoint file, and finally the identity
  * file, whose presence shows that the rest is complete.
  */
-final class JournalInitializer {
+record JournalInitializer(Directory directory, StoreSettings settings) {
     private static final IdentityFile.Format IDENTITY = new IdentityFile.Format(
             IdentityFile.Store.JOURNAL,
             SegmentHeader.FORMAT_VERSION,
             JournalRefusedException::new,
             file -> new JournalDamagedException(
                     new JournalDamagedException.Location(file, 0), "it is not a valid identity file"));
-
-    private final Directory directory;
-    private final StoreSettings settings;
-
-    JournalInitializer(Directory directory, StoreSettings settings) {
-        this.directory = directory;
-        this.settings = settings;
-    }
 
     /** Reads the identity of the directory; empty at the first start. */
     static Optional<IdentityFile> readIdentity(Directory directory) throws IOException {

@@ -9,19 +9,8 @@ import org.uitto.journal.segment.JournalFinding.Range;
 import org.uitto.journal.segment.JournalFinding.Severity;
 
 /** The part of {@link JournalVerifier} for sealed segments, whose indexes can show which events are lost. */
-final class SealedSegmentVerifier {
-    private final Directory directory;
-    private final JournalVerifier journal;
-    private final UUID journalId;
-    private final SegmentVerifier.Visitor visitor;
-
-    SealedSegmentVerifier(
-            Directory directory, JournalVerifier journal, UUID journalId, SegmentVerifier.Visitor visitor) {
-        this.directory = directory;
-        this.journal = journal;
-        this.journalId = journalId;
-        this.visitor = visitor;
-    }
+record SealedSegmentVerifier(
+        Directory directory, JournalVerifier journal, UUID journalId, SegmentVerifier.Visitor visitor) {
 
     /** Reports a segment that cannot be used at all. */
     void reportMissing(Segment sealed, boolean isOther) throws IOException {

@@ -22,27 +22,13 @@ import org.uitto.log.store.SnapshotTransfer.FetchChunk;
  * The reading half of {@link SnapshotStorage}: loads whole snapshots for this node, and serves chunks to others. See
  * also {@link SnapshotWriter}.
  */
-final class SnapshotReader {
+record SnapshotReader(
+        StorageSetup setup,
+        CurrentAndSpareSnapshots slots,
+        SnapshotPartLoader loader,
+        org.apache.pekko.actor.ActorRef storage,
+        ActorRef<? super SnapshotNotice> owner) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReader.class);
-
-    private final StorageSetup setup;
-    private final CurrentAndSpareSnapshots slots;
-    private final SnapshotPartLoader loader;
-    private final org.apache.pekko.actor.ActorRef storage;
-    private final ActorRef<? super SnapshotNotice> owner;
-
-    SnapshotReader(
-            StorageSetup setup,
-            CurrentAndSpareSnapshots slots,
-            SnapshotPartLoader loader,
-            org.apache.pekko.actor.ActorRef storage,
-            ActorRef<? super SnapshotNotice> owner) {
-        this.setup = setup;
-        this.slots = slots;
-        this.loader = loader;
-        this.storage = storage;
-        this.owner = owner;
-    }
 
     /**
      * Loads and verifies a snapshot, and reports the result to the owner.

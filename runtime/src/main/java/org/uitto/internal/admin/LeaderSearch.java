@@ -21,19 +21,12 @@ import org.uitto.role.GroupStatus.Role;
 /**
  * Finds the leader of a group by querying the known addresses, and then the members that these nodes report.
  * Thread-safe.
+ *
+ * @param contacts the candidate addresses of a group's replicas; updated with the addresses that are discovered
  */
-public final class LeaderSearch {
+public record LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddresses> contacts) {
     /** The address and status of a leader. */
     record Leader(String contact, GroupStatus status) {}
-
-    private final AdminClient adminClient;
-    private final Function<GroupId, KnownAddresses> contacts;
-
-    /** @param contacts the candidate addresses of a group's replicas; updated with the addresses that are discovered */
-    public LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddresses> contacts) {
-        this.adminClient = adminClient;
-        this.contacts = contacts;
-    }
 
     /**
      * Returns the leader with the highest term.

@@ -18,21 +18,8 @@ import org.uitto.role.PeerStatus;
  * Drives one leadership transfer, from the request to the leader until its outcome is known. The leader replies with a
  * result code that every version understands; the reason for a failure is derived from its status.
  */
-public final class LeadershipTransferOperation {
-    private final AdminClient adminClient;
-    private final LeaderSearch search;
-    private final GroupId group;
-    private final Optional<NodeId> target;
-    private final Duration timeout;
-
-    public LeadershipTransferOperation(
-            AdminClient adminClient, LeaderSearch search, GroupId group, Optional<NodeId> target, Duration timeout) {
-        this.adminClient = adminClient;
-        this.search = search;
-        this.group = group;
-        this.target = target;
-        this.timeout = timeout;
-    }
+public record LeadershipTransferOperation(
+        AdminClient adminClient, LeaderSearch search, GroupId group, Optional<NodeId> target, Duration timeout) {
 
     public CompletionStage<TransferOutcome> run() {
         return search.find(group, timeout)

@@ -21,21 +21,10 @@ import org.uitto.replicated.ReplicaStatus;
 /**
  * Checks, before a membership change, that the addresses of the new members do not belong to other nodes. An address
  * that does not reply passes, because its node may not have started yet.
+ *
+ * @param resolver runs DNS look-ups, which block
  */
-final class NewMemberCheck {
-    private final AdminClient adminClient;
-    private final GroupId group;
-    private final Duration timeout;
-
-    /** Runs DNS look-ups, which block. */
-    private final Executor resolver;
-
-    NewMemberCheck(AdminClient adminClient, GroupId group, Duration timeout, Executor resolver) {
-        this.adminClient = adminClient;
-        this.group = group;
-        this.timeout = timeout;
-        this.resolver = resolver;
-    }
+record NewMemberCheck(AdminClient adminClient, GroupId group, Duration timeout, Executor resolver) {
 
     /** Returns why {@code change} must be a mistake, as text for an operator; empty if no problem was found. */
     CompletionStage<Optional<String>> findProblem(MembershipChange change, Configuration current) {

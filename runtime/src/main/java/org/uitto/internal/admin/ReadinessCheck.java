@@ -21,35 +21,20 @@ import org.uitto.role.PeerStatus;
 /**
  * Determines why a node is not ready. Queries the leaders, because only a leader knows a follower's
  * lag.
+ *
+ * @param contacts the candidate addresses of a group's members
+ * @param configuredAddress the address from the settings, for a node that has none in the group's configuration
+ * @param running the groups that currently have a replica here; a replica may start further groups once it has
+ *     recovered its state
  */
-public final class ReadinessCheck {
+public record ReadinessCheck(
+        AdminClient adminClient,
+        Function<GroupId, List<String>> contacts,
+        Function<NodeId, Optional<String>> configuredAddress,
+        Supplier<Set<GroupId>> running,
+        Duration timeout) {
     /** The lag that still counts as caught up: a busy group writes this many entries in a moment. */
     private static final long MAX_LAG_ENTRIES = 10_000;
-
-    private final AdminClient adminClient;
-    private final Function<GroupId, List<String>> contacts;
-    private final Function<NodeId, Optional<String>> configuredAddress;
-    private final Supplier<Set<GroupId>> running;
-    private final Duration timeout;
-
-    /**
-     * @param contacts the candidate addresses of a group's members
-     * @param configuredAddress the address from the settings, for a node that has none in the group's configuration
-     * @param running the groups that currently have a replica here; a replica may start further groups once it has
-     *     recovered its state
-     */
-    public ReadinessCheck(
-            AdminClient adminClient,
-            Function<GroupId, List<String>> contacts,
-            Function<NodeId, Optional<String>> configuredAddress,
-            Supplier<Set<GroupId>> running,
-            Duration timeout) {
-        this.adminClient = adminClient;
-        this.contacts = contacts;
-        this.configuredAddress = configuredAddress;
-        this.running = running;
-        this.timeout = timeout;
-    }
 
     /** The readiness of one replica, and whether its node is a member of the group. */
     private record ReplicaReadiness(boolean isMember, Optional<String> obstacle) {

@@ -35,16 +35,7 @@ import org.uitto.platform.Platform;
  * Computes the changes to a surviving node's data that recover its group. The group gets a new identity, which the lost
  * nodes recognize as the successor of theirs: if they ever come back, they stop. See {@link GroupIdentity#succeeds}.
  */
-final class ForcedReconfiguration {
-    private final Platform platform;
-    private final Recovered current;
-    private final NodeId self;
-
-    ForcedReconfiguration(Recovered current, NodeId self, Platform platform) {
-        this.platform = platform;
-        this.current = current;
-        this.self = self;
-    }
+record ForcedReconfiguration(Recovered current, NodeId self, Platform platform) {
 
     private Optional<GroupIdentity> identity() {
         return current.storage().group().or(() -> current.log().identityAt(Long.MAX_VALUE));

@@ -48,38 +48,7 @@ public record RaftSettings(
         }
     }
 
-    /** Creates settings with the current protocol version that hold snapshots of any size in memory. */
-    public RaftSettings(
-            Duration heartbeatInterval,
-            Duration electionTimeoutMin,
-            Duration electionTimeoutMax,
-            Duration resendInterval,
-            long maxAppendBytes,
-            int maxInFlightMessages,
-            long maxInFlightBytes,
-            long retainedLogBytes,
-            Duration lease,
-            int snapshotPartBytes,
-            int snapshotChunkBytes,
-            Duration quiesceAfter) {
-        this(
-                heartbeatInterval,
-                electionTimeoutMin,
-                electionTimeoutMax,
-                resendInterval,
-                maxAppendBytes,
-                maxInFlightMessages,
-                maxInFlightBytes,
-                retainedLogBytes,
-                lease,
-                snapshotPartBytes,
-                snapshotChunkBytes,
-                Integer.MAX_VALUE,
-                quiesceAfter,
-                ProtocolVersion.PRESENT);
-    }
-
-    /** Creates settings without leases and quiescence. */
+    /** Creates settings without leases and quiescence, with the current protocol version, that hold snapshots of any size in memory. */
     public RaftSettings(
             Duration heartbeatInterval,
             Duration electionTimeoutMin,
@@ -103,7 +72,9 @@ public record RaftSettings(
                 Duration.ZERO,
                 snapshotPartBytes,
                 snapshotChunkBytes,
-                Duration.ZERO);
+                Integer.MAX_VALUE,
+                Duration.ZERO,
+                ProtocolVersion.PRESENT);
     }
 
     /** Returns the settings that the rules need. */

@@ -50,10 +50,6 @@ public sealed interface StateMachineNotification extends NoSerializationVerifica
      * @param last the position of the last entry, committed or not; {@link LogPosition#ZERO} if there is none
      */
     record LogRecovered(LogPosition last) implements StateMachineNotification {
-        /** Creates the notice for a log whose last term is unknown. */
-        public LogRecovered(long lastIndex) {
-            this(new LogPosition(Long.MAX_VALUE, lastIndex));
-        }
 
         /** The index of the last entry; 0 if there is none. */
         public long lastIndex() {
@@ -73,10 +69,6 @@ public sealed interface StateMachineNotification extends NoSerializationVerifica
      * @param bytes the contents from {@link RaftInput.SnapshotTaken}, on this node or another
      */
     record SnapshotRestored(LogPosition position, SnapshotBytes bytes) implements StateMachineNotification {
-        /** Creates the notice for a snapshot whose last term is unknown. */
-        public SnapshotRestored(long index, SnapshotBytes bytes) {
-            this(new LogPosition(0, index), bytes);
-        }
 
         /** The index of the last entry that the snapshot includes. */
         public long index() {

@@ -11,14 +11,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /** Distinguishes the writes of a single actor that the memory limit rejects from those that it allows. */
-public final class GrowthCheck {
-    private final Object behavior;
-    private final ActorSystem<?> system;
-
-    public GrowthCheck(Object behavior, ActorSystem<?> system) {
-        this.behavior = behavior;
-        this.system = system;
-    }
+public record GrowthCheck(Object behavior, ActorSystem<?> system) {
 
     /** Returns the sign of the change in size that {@code events} cause from {@code before} to {@code after}; -1 if they are exempt. */
     public int growth(@Nullable Object before, List<?> events, Object after) throws CodecException {

@@ -46,12 +46,7 @@ public final class OperatorLogins {
     private final Optional<OperatorKeys> keys;
     private final Map<Address, Session> sessions = new ConcurrentHashMap<>();
 
-    /** Creates the logins of {@code system}; without TLS it never logs in. */
-    public OperatorLogins(ActorSystem<?> system, boolean usesTls) {
-        this(system, usesTls, Adapter.toClassic(system)::actorSelection);
-    }
-
-    /** Creates logins that reach the actor at a path through {@code selections}. */
+    /** Creates logins that reach the actor at a path through {@code selections}. Without TLS they never log in. */
     public OperatorLogins(ActorSystem<?> system, boolean usesTls, Function<String, ActorSelection> selections) {
         this.system = system;
         this.selections = selections;

@@ -2,6 +2,7 @@ package org.uitto.tls.internal.operator;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.ExceptionCauses;
 
 /** A node requires an operator's certificate, and this process has none. The request was not sent. */
 public final class OperatorRefusedException extends RuntimeException {
@@ -13,11 +14,6 @@ public final class OperatorRefusedException extends RuntimeException {
 
     /** Returns the message, without a final period, if {@code failure} is such a refusal or was caused by one. */
     public static Optional<String> reasonIn(@Nullable Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof OperatorRefusedException) {
-                return Optional.ofNullable(cause.getMessage());
-            }
-        }
-        return Optional.empty();
+        return ExceptionCauses.first(OperatorRefusedException.class, failure).map(Throwable::getMessage);
     }
 }

@@ -267,7 +267,7 @@ class ReadsTest {
             new Sessions().write(sessions);
             SnapshotBytes theirs = replica.snapshotOf(sessions.toBytes(), new Words.Memory(List.of("x", "y")));
 
-            replica.notices.tell(new SnapshotRestored(9, theirs));
+            replica.notices.tell(new SnapshotRestored(new LogPosition(0, 9), theirs));
 
             assertEquals("x y", replyOf(replica));
             replica.assertNoMessages();

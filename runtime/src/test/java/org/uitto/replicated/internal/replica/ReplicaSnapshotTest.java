@@ -190,7 +190,7 @@ class ReplicaSnapshotTest {
         new Sessions().write(noSessions);
         SnapshotBytes theirs = harness.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x", "y", "z")));
 
-        harness.notices.tell(new SnapshotRestored(9, theirs));
+        harness.notices.tell(new SnapshotRestored(new LogPosition(0, 9), theirs));
         harness.notices.tell(new SnapshotEnded(Optional.empty())); // Ends its own snapshot, which is now obsolete.
         harness.committed(new EntryBatch(
                 new LogPosition(2, 10), harness.entryOf(2, "after").payloads()));
@@ -232,8 +232,8 @@ class ReplicaSnapshotTest {
     @Test
     @DisplayName("C26 an unreadable snapshot halts the replica with an error")
     void anUnreadableSnapshotHaltsTheReplica() {
-        harness.notices.tell(
-                new SnapshotRestored(9, new SnapshotBytes.Held(ByteString.fromArray(new byte[] {99, 1, 2}))));
+        harness.notices.tell(new SnapshotRestored(
+                new LogPosition(0, 9), new SnapshotBytes.Held(ByteString.fromArray(new byte[] {99, 1, 2}))));
 
         assertTrue(harness.raft
                 .expectMessageClass(org.uitto.role.internal.RaftInput.StateMachineFailed.class, TIMEOUT)

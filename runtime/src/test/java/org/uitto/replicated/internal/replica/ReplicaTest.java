@@ -439,7 +439,7 @@ class ReplicaTest {
 
     @Test
     void deliversSignalsWithTheCommittedState() throws Exception {
-        harness.notices.tell(new LogRecovered(3));
+        harness.notices.tell(new LogRecovered(new LogPosition(Long.MAX_VALUE, 3)));
         harness.committed(harness.entryOf(1, "one"));
         harness.awaitProcessed();
         assertEquals(List.of("Applied[index=2] [one]"), harness.signals);
@@ -462,7 +462,7 @@ class ReplicaTest {
 
     @Test
     void completesRecoveryImmediatelyIfTheLogIsAlreadyApplied() {
-        harness.notices.tell(new LogRecovered(0));
+        harness.notices.tell(new LogRecovered(new LogPosition(Long.MAX_VALUE, 0)));
         harness.awaitProcessed();
 
         assertEquals(List.of("RecoveryCompleted[] []"), harness.signals);

@@ -65,10 +65,8 @@ public final class AdminClient {
         return logins.ask(
                         path,
                         timeout,
-                        (to, wrap) -> CompletionStageConverter.of(
-                                system,
-                                Patterns.askWithReplyTo(
-                                        to, replyTo -> wrap.apply(request.apply(Adapter.toTyped(replyTo))), timeout)))
+                        (to, wrap) ->
+                                ask(to, Object.class, replyTo -> wrap.apply(request.apply(replyTo.narrow())), timeout))
                 .thenApply(reply::cast);
     }
 
@@ -89,10 +87,14 @@ public final class AdminClient {
             Class<Reply> reply,
             Function<ActorRef<Reply>, ReplicaInput> request,
             Duration timeout) {
-        ActorSelection replica = remoting.select(replicaPath(group, contact));
+        return ask(remoting.select(replicaPath(group, contact)), reply, request, timeout);
+    }
+
+    private <Reply> CompletionStage<Reply> ask(
+            ActorSelection to, Class<Reply> reply, Function<ActorRef<Reply>, ?> request, Duration timeout) {
         return CompletionStageConverter.of(
                         system,
-                        Patterns.askWithReplyTo(replica, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout))
+                        Patterns.askWithReplyTo(to, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout))
                 .thenApply(reply::cast);
     }
 
@@ -130,11 +132,7 @@ public final class AdminClient {
 
     private CompletionStage<Groups> groups(
             ActorSelection directory, Optional<GroupId> after, List<GroupId> collected, Duration timeout) {
-        return CompletionStageConverter.of(
-                        system,
-                        Patterns.askWithReplyTo(
-                                directory, reply -> new ListGroups(after, Adapter.toTyped(reply)), timeout))
-                .thenApply(Groups.class::cast)
+        return ask(directory, Groups.class, replyTo -> new ListGroups(after, replyTo), timeout)
                 .thenCompose(found -> {
                     collected.addAll(found.groups());
                     return found.more()

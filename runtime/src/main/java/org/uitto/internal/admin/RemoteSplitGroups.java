@@ -13,26 +13,17 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 
-/** Gives {@link SplitChecks} access to the replicas of all nodes. */
-public final class RemoteSplitGroups {
+/**
+ * Gives {@link SplitChecks} access to the replicas of all nodes.
+ *
+ * @param running a live view of this node's replicas
+ */
+public record RemoteSplitGroups(
+        ActorSystem<?> system,
+        AdminClient adminClient,
+        LeaderSearch search,
+        Map<GroupId, ActorRef<ReplicaInput>> running) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-    private final ActorSystem<?> system;
-    private final AdminClient adminClient;
-    private final LeaderSearch search;
-    private final Map<GroupId, ActorRef<ReplicaInput>> running;
-
-    /** @param running a live view of this node's replicas */
-    public RemoteSplitGroups(
-            ActorSystem<?> system,
-            AdminClient adminClient,
-            LeaderSearch search,
-            Map<GroupId, ActorRef<ReplicaInput>> running) {
-        this.system = system;
-        this.adminClient = adminClient;
-        this.search = search;
-        this.running = running;
-    }
 
     /** Returns the status of the leader; empty if none is found. */
     CompletionStage<Optional<GroupStatus>> leader(String group) {

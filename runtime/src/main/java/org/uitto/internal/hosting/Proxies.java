@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.internal.admin.AdminClient;
@@ -68,8 +67,7 @@ public final class Proxies {
 
     private ActorRef<Object> newProxy(GroupId group) {
         RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf(group), reachability);
-        ProxySetup setup = new ProxySetup(
-                group.value(), replicas, settings.proxy(), environment::nanoTime, UnaryOperator.identity(), limits);
+        ProxySetup setup = new ProxySetup(group.value(), replicas, settings.proxy(), environment::nanoTime, limits);
         int incarnation = environment.nextIncarnation();
         ActorRef<Object> proxy = environment.spawn(
                 Proxy.create(setup),

@@ -41,34 +41,6 @@ public record RaftSetup(
         LongPredicate isHistoryCopied,
         boolean inheritsState,
         IntSupplier initialVersion) {
-    /** Creates the setup of a group that starts with an empty state, and at most with the version of {@code configuration}. */
-    public RaftSetup(
-            GroupId group,
-            NodeId self,
-            String contact,
-            Configuration configuration,
-            RaftSettings settings,
-            PeerTransport transport,
-            ActorRef<StateMachineNotification> stateMachine,
-            LongSupplier clock,
-            RandomGenerator random,
-            RoleObserver observer,
-            LongPredicate isHistoryCopied) {
-        this(
-                group,
-                self,
-                contact,
-                configuration,
-                settings,
-                transport,
-                stateMachine,
-                clock,
-                random,
-                observer,
-                isHistoryCopied,
-                false,
-                configuration::version);
-    }
 
     /** Returns a copy with an additional observer. */
     RaftSetup withObserver(RoleObserver other) {

@@ -10,7 +10,6 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -70,11 +69,6 @@ public final class CommandRouter {
     private long releaseCount;
     private boolean isRefreshing;
     private boolean isTimeoutScheduled;
-
-    /** Creates a router whose destinations never change. */
-    public CommandRouter(ActorSystem<?> system, String name, LongSupplier clockNanos, Runnable onHeld) {
-        this(system, name, clockNanos, onHeld, () -> CompletableFuture.completedFuture(name));
-    }
 
     /**
      * Creates a router that buffers all messages until {@link #open} is called.

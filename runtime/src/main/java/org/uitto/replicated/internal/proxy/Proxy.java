@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -47,26 +46,10 @@ public final class Proxy extends AbstractBehavior<Object> {
      *
      * @param group the name of the replicated actor, for error messages
      * @param clock monotonic nanoseconds
-     * @param returnAddress maps the proxy's own ref to the one that replicas reply to
      * @param limits shared with the other proxies of the actor system
      */
     public record ProxySetup(
-            String group,
-            ReplicaLocator locator,
-            ProxySettings settings,
-            LongSupplier clock,
-            UnaryOperator<ActorRef<ProxyInput>> returnAddress,
-            ProxyLimits limits) {
-        /** Creates the parameters of a proxy that shares no limits with others. */
-        public ProxySetup(
-                String group,
-                ReplicaLocator locator,
-                ProxySettings settings,
-                LongSupplier clock,
-                UnaryOperator<ActorRef<ProxyInput>> returnAddress) {
-            this(group, locator, settings, clock, returnAddress, new ProxyLimits(clock));
-        }
-    }
+            String group, ReplicaLocator locator, ProxySettings settings, LongSupplier clock, ProxyLimits limits) {}
 
     /** The time that the followed history has to report a leader before the proxy moves to a later one. */
     private static final Duration MAX_GRACE_PERIOD = Duration.ofSeconds(1);
@@ -104,8 +87,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         this.setup = setup;
         this.settings = setup.settings();
         this.timers = timers;
-        ActorRef<ProxyInput> returnAddress =
-                setup.returnAddress().apply(context.getSelf().narrow());
+        ActorRef<ProxyInput> returnAddress = context.getSelf().narrow();
         this.failures = new FailureReporter(context, setup, history);
         ValueCodec codec = new ValueCodec(context.getSystem());
         CommandPacker packer = new CommandPacker(codec, AskHome.of(returnAddress), settings, failures::failUnsendable);

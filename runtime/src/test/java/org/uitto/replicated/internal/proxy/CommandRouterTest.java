@@ -46,7 +46,12 @@ class CommandRouterTest {
 
     @Test
     void aCommandWaitsItsFullTimeoutDespiteEarlierFailures() {
-        CommandRouter router = new CommandRouter(KIT.system(), "patient", System::nanoTime, () -> {});
+        CommandRouter router = new CommandRouter(
+                KIT.system(),
+                "patient",
+                System::nanoTime,
+                () -> {},
+                () -> CompletableFuture.completedFuture("patient"));
         long beganNanos = System.nanoTime();
         CompletableFuture<String> reply = ask(router, "first");
 
@@ -61,7 +66,8 @@ class CommandRouterTest {
 
     @Test
     void deliversBufferedCommandsInOrderAfterAFailure() {
-        CommandRouter router = new CommandRouter(KIT.system(), "open", System::nanoTime, () -> {});
+        CommandRouter router = new CommandRouter(
+                KIT.system(), "open", System::nanoTime, () -> {}, () -> CompletableFuture.completedFuture("open"));
         TestProbe<Object> actor = KIT.createTestProbe();
         router.ref().tell("one");
         router.fail(noLeader);

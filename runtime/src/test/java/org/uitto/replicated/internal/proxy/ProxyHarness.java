@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -118,7 +117,7 @@ final class ProxyHarness implements AutoCloseable {
                 return isLocal;
             }
         };
-        ProxySetup setup = new ProxySetup("words", locator, SETTINGS, nowNanos::get, UnaryOperator.identity());
+        ProxySetup setup = new ProxySetup("words", locator, SETTINGS, nowNanos::get, new ProxyLimits(nowNanos::get));
         this.proxy = kit.spawn(Behaviors.intercept(Fence::new, Proxy.create(setup)));
         this.inbox = proxy.unsafeUpcast().narrow();
     }

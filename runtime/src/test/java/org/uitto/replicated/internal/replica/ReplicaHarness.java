@@ -44,6 +44,7 @@ import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.state.ReplicaSettings;
+import org.uitto.role.internal.AgreedProtocolVersion;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Propose;
 import org.uitto.role.internal.StateMachineNotification;
@@ -111,7 +112,10 @@ public final class ReplicaHarness implements AutoCloseable {
                 Props.empty(),
                 () -> TIME_MILLIS,
                 comparing,
-                EventRetention.OFF);
+                EventRetention.OFF,
+                new AgreedProtocolVersion(),
+                () -> false,
+                () -> false);
         this.replica = kit.spawn(Replica.create(parts, new Words(signals)));
         this.notices = given.get(60, TimeUnit.SECONDS);
         SessionEntry opening = new SessionEntry(TIME_MILLIS, 60_000, 10);

@@ -23,7 +23,6 @@ final class CounterCommand {
 
     @Command(
             name = "get",
-            mixinStandardHelpOptions = true,
             description = "Prints the value, using a linearizable read, which includes every acknowledged addition.")
     int get(
             @Option(names = "--config", paramLabel = "FILE", description = ClusterAsk.CONFIG) @Nullable Path config,
@@ -32,10 +31,7 @@ final class CounterCommand {
         return ask(config, timeout, Counter.Get::new);
     }
 
-    @Command(
-            name = "add",
-            mixinStandardHelpOptions = true,
-            description = "Adds N and prints the new value once the addition is durable on a majority.")
+    @Command(name = "add", description = "Adds N and prints the new value once the addition is durable on a majority.")
     int add(
             @Parameters(paramLabel = "N", description = "The amount to add; may be negative.") long amount,
             @Option(names = "--config", paramLabel = "FILE", description = ClusterAsk.CONFIG) @Nullable Path config,

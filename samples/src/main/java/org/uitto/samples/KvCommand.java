@@ -40,7 +40,6 @@ final class KvCommand {
 
     @Command(
             name = "get",
-            mixinStandardHelpOptions = true,
             description =
                     "Prints the value of KEY, using a linearizable read, which includes every acknowledged write.")
     int get(@Parameters(paramLabel = "KEY", description = KEY) String key) {
@@ -50,10 +49,7 @@ final class KvCommand {
         return value.isPresent() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    @Command(
-            name = "put",
-            mixinStandardHelpOptions = true,
-            description = "Sets KEY to VALUE. Returns once the write is durable on a majority.")
+    @Command(name = "put", description = "Sets KEY to VALUE. Returns once the write is durable on a majority.")
     int put(
             @Parameters(paramLabel = "KEY", description = KEY) String key,
             @Parameters(
@@ -67,7 +63,6 @@ final class KvCommand {
 
     @Command(
             name = "append",
-            mixinStandardHelpOptions = true,
             description = "Appends SUFFIX to the value of KEY, creating the key if it does not exist.")
     int append(
             @Parameters(paramLabel = "KEY", description = KEY) String key,
@@ -77,10 +72,7 @@ final class KvCommand {
         return ExitCode.OK;
     }
 
-    @Command(
-            name = "cas",
-            mixinStandardHelpOptions = true,
-            description = "Compare-and-set: sets KEY to VALUE if its current value is EXPECTED.")
+    @Command(name = "cas", description = "Compare-and-set: sets KEY to VALUE if its current value is EXPECTED.")
     int compareAndSet(
             @Parameters(paramLabel = "KEY", description = KEY) String key,
             @Parameters(paramLabel = "EXPECTED", description = "The expected current value.") String expected,
@@ -98,7 +90,7 @@ final class KvCommand {
         return swapped ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Deletes KEY.")
+    @Command(name = "delete", description = "Deletes KEY.")
     int delete(@Parameters(paramLabel = "KEY", description = KEY) String key) {
         boolean existed = this.<KeyedStore.Changed>ask(replyTo -> new KeyedStore.Delete(key, replyTo))
                 .existed();
@@ -108,7 +100,7 @@ final class KvCommand {
         return existed ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Prints the keys in order, one per line.")
+    @Command(name = "list", description = "Prints the keys in order, one per line.")
     int list(
             @Option(
                             names = "--after",

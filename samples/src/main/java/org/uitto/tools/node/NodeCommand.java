@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.faults.InducedFaults;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SettingsRefused;
@@ -97,20 +98,15 @@ public final class NodeCommand implements Callable<Integer> {
     }
 
     private static void exitAtEndOf(InputStream input, Consumer<String> lines) {
-        Thread watch = new Thread(
-                () -> {
-                    try (BufferedReader reader =
-                            new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
-                        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                            lines.accept(line);
-                        }
-                    } catch (IOException e) {
-                        // Treated as the end of the input.
-                    }
-                    System.exit(ExitCode.OK);
-                },
-                "parent-watch");
-        watch.setDaemon(true);
-        watch.start();
+        DaemonThreads.start("parent-watch", () -> {
+            try (BufferedReader reader = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
+                for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                    lines.accept(line);
+                }
+            } catch (IOException e) {
+                // Treated as the end of the input.
+            }
+            System.exit(ExitCode.OK);
+        });
     }
 }

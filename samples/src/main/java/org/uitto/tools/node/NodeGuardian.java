@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Done;
@@ -27,6 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.RoleChanged;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
@@ -135,8 +135,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
     }
 
     private static Throwable asSettingsError(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = StageFailures.causeOf(failure);
         return cause instanceof ConfigurationException || cause instanceof ConfigException
                 ? new SettingsRefused(String.valueOf(cause.getMessage()))
                 : cause;

@@ -51,7 +51,7 @@ class ChangedApplicationTest {
         String nextVersion = compiledInto(next) + File.pathSeparator + LocalCluster.OWN_CLASS_PATH;
         LocalCluster.Options options =
                 new LocalCluster.Options("", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        try (LocalCluster nodes = LocalCluster.create(ClusterObserver.ACTORS, options)) {
+        try (LocalCluster nodes = LocalCluster.create(MixedCluster.ACTORS, options)) {
             nodes.startAll();
             try (MixedCluster cluster = new MixedCluster(nodes)) {
                 cluster.awaitHealth("all nodes of the old version are healthy");

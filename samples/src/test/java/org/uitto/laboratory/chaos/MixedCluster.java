@@ -19,6 +19,9 @@ import org.uitto.replicated.ReplicaStatus;
 
 /** A cluster under load whose nodes run different versions. Each step waits until all nodes are healthy again. */
 final class MixedCluster implements AutoCloseable {
+    /** The default actors: the store under test, and a counter. */
+    static final List<SampleActor> ACTORS = List.of(SampleActor.KV, SampleActor.COUNTER);
+
     /** The time limit of one step. */
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -30,8 +33,9 @@ final class MixedCluster implements AutoCloseable {
     /** Starts observing {@code nodes}, which must already be running. */
     MixedCluster(LocalCluster nodes) {
         this.nodes = nodes;
-        this.load = new WorkloadClientThreads(nodes.clientConfig(), startNanos);
-        this.observer = new ClusterObserver(nodes, load.system(), startNanos);
+        this.load = new WorkloadClientThreads(
+                nodes.clientConfig(), startNanos, ServiceClients.of(SampleActor.KV, nodes)::access);
+        this.observer = new ClusterObserver(ACTORS, nodes, load.system(), startNanos);
     }
 
     /** Stops {@code node} gracefully and restarts it from {@code classPath}. */
@@ -59,7 +63,7 @@ final class MixedCluster implements AutoCloseable {
     }
 
     void transferLeadershipTo(String leader) throws InterruptedException {
-        for (SampleActor actor : ClusterObserver.ACTORS) {
+        for (SampleActor actor : ACTORS) {
             await(() -> leads(actor, leader) || requestTransfer(actor, leader), leader + " leads " + actor.id());
         }
     }

@@ -96,7 +96,7 @@ class MixedVersionsTest {
     private void run(String jar, Scenario scenario) throws Exception {
         LocalCluster.Options options =
                 new LocalCluster.Options(SETTINGS, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        try (LocalCluster nodes = LocalCluster.create(ClusterObserver.ACTORS, options)) {
+        try (LocalCluster nodes = LocalCluster.create(MixedCluster.ACTORS, options)) {
             nodes.nodes().forEach(node -> nodes.runFrom(node, jar));
             nodes.startAll();
             try (MixedCluster cluster = new MixedCluster(nodes)) {
@@ -201,7 +201,7 @@ class MixedVersionsTest {
         }
 
         private boolean isLogCompacted(String node) {
-            return ClusterObserver.ACTORS.stream()
+            return MixedCluster.ACTORS.stream()
                     .allMatch(actor -> cluster.status(actor, node)
                             .filter(status -> status.group().log().firstIndex() > 1)
                             .isPresent());

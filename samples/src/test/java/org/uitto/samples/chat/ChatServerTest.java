@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -78,7 +79,7 @@ class ChatServerTest {
                 """.formatted(port, folder.resolve("journal"), folder.resolve("snapshots"), port));
         system = ActorSystems.start(config.withFallback(ConfigFactory.load()), Behaviors.empty());
         address = new WebAddress("127.0.0.1", LoopbackPorts.one());
-        WebSettings web = new WebSettings("a", Map.of("a", address));
+        WebSettings web = new WebSettings("a", Map.of("a", address), Optional.empty(), List.of(), false);
         Chat chat = Chat.start(system, web);
         WebServer.serve(
                         system,

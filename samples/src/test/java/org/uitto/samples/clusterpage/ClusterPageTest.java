@@ -88,8 +88,8 @@ class ClusterPageTest {
         ActorSystem<Void> node = ActorSystems.start(config.withFallback(ConfigFactory.load()), Behaviors.<Void>empty());
         system = node;
         Raft raft = Raft.get(node);
-        SampleActor.COUNTER.start(raft, ConfigFactory.empty());
-        SampleActor.KV.start(raft, ConfigFactory.empty());
+        SampleActor.COUNTER.start(node);
+        SampleActor.KV.start(node);
         address = new WebAddress("127.0.0.1", LoopbackPorts.one());
         ClusterPage page = ClusterPage.start(
                 node, Map.of("a", address), Optional.of(new NodeActions(raft, Map.of("a", "127.0.0.1:" + port))));

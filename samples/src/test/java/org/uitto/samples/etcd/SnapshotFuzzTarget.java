@@ -21,7 +21,7 @@ import org.uitto.samples.fuzz.FuzzTarget;
  * Imports an etcd database, with its checksums corrected. A store that was imported must export a snapshot that imports with the same keys.
  */
 public final class SnapshotFuzzTarget implements FuzzTarget {
-    private static final Limits LIMITS = new Limits(8, 1 << 20, 1 << 20);
+    private static final Limits LIMITS = new Limits(8, 1 << 20, 1 << 20, 1);
     private static final int PAGE_BYTES = 512;
     private static final int META_CHECKSUM_AT = 72;
 

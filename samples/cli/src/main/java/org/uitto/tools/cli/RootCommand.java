@@ -1,13 +1,13 @@
 package org.uitto.tools.cli;
 
 import java.io.PrintWriter;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.operations.ArgumentTypes;
 import org.uitto.tools.terminal.BrokenPipeException;
 import org.uitto.tools.terminal.Colours;
 import org.uitto.tools.terminal.LineEscaper;
@@ -55,7 +55,7 @@ public abstract class RootCommand {
 
     /** Returns a parser that runs this command's subcommands. */
     public final CommandLine parser() {
-        return new CommandLine(this)
+        return ArgumentTypes.addTo(new CommandLine(this))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(colours(Colours.inOutput()))
                 .setExecutionStrategy(RootCommand::execute)
@@ -89,7 +89,7 @@ public abstract class RootCommand {
     }
 
     private static int explain(Exception failure, CommandLine command) {
-        Throwable cause = failure instanceof CompletionException ? Objects.requireNonNull(failure.getCause()) : failure;
+        Throwable cause = StageFailures.causeOf(failure);
         if (cause instanceof BrokenPipeException) {
             return ExitCode.FAILED;
         } else if (cause instanceof SettingsRefused) {

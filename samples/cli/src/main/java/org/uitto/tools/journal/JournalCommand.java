@@ -47,7 +47,6 @@ public final class JournalCommand {
 
     @Command(
             name = "verify",
-            mixinStandardHelpOptions = true,
             description =
                     "Verifies every byte and changes nothing. Exits with 0 if all acknowledged data is intact, and with 1 if the journal is corrupt.")
     int verify(
@@ -66,7 +65,6 @@ public final class JournalCommand {
 
     @Command(
             name = "dump",
-            mixinStandardHelpOptions = true,
             description =
                     "Prints every readable record as a line of JSON, in file order, including deleted events and older copies. Changes nothing. If the journal is corrupt, prints the locations on standard error and exits with 1.")
     int dump(
@@ -99,7 +97,6 @@ public final class JournalCommand {
 
     @Command(
             name = "repair",
-            mixinStandardHelpOptions = true,
             description =
                     "Repairs a corrupt journal so that it opens again, and reports what is lost. Nothing is deleted: the old files are moved to a folder damaged-... within DIRECTORY. A persistence id that lost acknowledged events is refused from then on, until it is discarded. Without --yes this is a dry run, which exits with 1 if there is anything to repair.")
     int repair(

@@ -1,12 +1,10 @@
 package org.uitto.tools.journal;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -15,11 +13,12 @@ import org.uitto.journal.EncodedEvent;
 import org.uitto.journal.segment.JournalRecord;
 import org.uitto.journal.segment.RecordType;
 import org.uitto.text.internal.NameSuggester;
+import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.LinePrinter;
 
 /** Prints journal records, each as one line of JSON. */
 final class RecordLines implements AutoCloseable {
-    private final JsonFactory json = new JsonFactory();
+
     private final RaftLogText raftLog = new RaftLogText();
     private final PrintWriter out;
     private final Selection selection;
@@ -50,7 +49,7 @@ final class RecordLines implements AutoCloseable {
         this.selection = selection;
     }
 
-    void print(JournalRecord found) throws IOException {
+    void print(JournalRecord found) {
         if (!selection.matchesId(found)) {
             found.persistenceId().ifPresent(otherIds::add);
             return;
@@ -60,23 +59,17 @@ final class RecordLines implements AutoCloseable {
             return;
         }
         hasPrinted = true;
-        StringWriter line = new StringWriter();
-        try (JsonGenerator generator = json.createGenerator(line)) {
-            generator.writeStartObject();
-            generator.writeNumberField("segment", found.segment());
-            generator.writeNumberField("offset", found.offset());
-            generator.writeStringField("type", found.type().name().toLowerCase(Locale.ROOT));
-            if (found.persistenceId().isPresent()) {
-                generator.writeStringField(
-                        "persistenceId", found.persistenceId().get());
-            }
-            if (found.type() == RecordType.EVENTS) {
-                putEvents(generator, found);
-            } else if (found.type() == RecordType.STATE) {
-                generator.writeNumberField("highestSequenceNr", found.lastSequenceNr());
-                generator.writeNumberField("deletedTo", found.deletedTo());
-            }
-            generator.writeEndObject();
+        JsonLine line = new JsonLine()
+                .put("segment", found.segment())
+                .put("offset", found.offset())
+                .put("type", found.type().name().toLowerCase(Locale.ROOT));
+        found.persistenceId().ifPresent(id -> line.put("persistenceId", id));
+        if (found.type() == RecordType.EVENTS) {
+            line.put("firstSequenceNr", found.firstSequenceNr())
+                    .put("lastSequenceNr", found.lastSequenceNr())
+                    .put("events", events(found));
+        } else if (found.type() == RecordType.STATE) {
+            line.put("highestSequenceNr", found.lastSequenceNr()).put("deletedTo", found.deletedTo());
         }
         out.println(line);
         LinePrinter.checkOpen(out);
@@ -102,44 +95,30 @@ final class RecordLines implements AutoCloseable {
                                         .orElse(""));
     }
 
-    private void putEvents(JsonGenerator generator, JournalRecord found) throws IOException {
-        generator.writeNumberField("firstSequenceNr", found.firstSequenceNr());
-        generator.writeNumberField("lastSequenceNr", found.lastSequenceNr());
+    private List<JsonLine> events(JournalRecord found) {
+        List<JsonLine> events = new ArrayList<>();
         String owner = found.persistenceId().orElse("?");
-        generator.writeArrayFieldStart("events");
         EncodedEvent.readAll(owner, found.firstSequenceNr(), found.payload().duplicate(), event -> {
-            try {
-                if (event.sequenceNr() >= selection.from && event.sequenceNr() <= selection.to) {
-                    putEvent(generator, event);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+            if (event.sequenceNr() >= selection.from && event.sequenceNr() <= selection.to) {
+                events.add(event(event));
             }
         });
-        generator.writeEndArray();
+        return events;
     }
 
-    private void putEvent(JsonGenerator generator, EncodedEvent event) throws IOException {
-        generator.writeStartObject();
-        generator.writeNumberField("sequenceNr", event.sequenceNr());
-        generator.writeNumberField("timestamp", event.timestamp());
-        generator.writeNumberField("serializerId", event.payload().serializerId());
-        generator.writeStringField("manifest", event.payload().manifest());
+    private JsonLine event(EncodedEvent event) {
+        JsonLine json = new JsonLine()
+                .put("sequenceNr", event.sequenceNr())
+                .put("timestamp", event.timestamp())
+                .put("serializerId", event.payload().serializerId())
+                .put("manifest", event.payload().manifest());
         if (!event.tags().isEmpty()) {
-            generator.writeArrayFieldStart("tags");
-            for (String tag : new TreeSet<>(event.tags())) {
-                generator.writeString(tag);
-            }
-            generator.writeEndArray();
+            json.put("tags", new TreeSet<>(event.tags()));
         }
         byte[] payload = event.payload().toArray();
-        generator.writeNumberField("payloadBytes", payload.length);
-        Optional<String> text = raftLog.of(event.payload());
-        if (text.isPresent()) {
-            generator.writeStringField("raftLog", text.get());
-        }
-        generator.writeBinaryField("payload", payload);
-        generator.writeEndObject();
+        json.put("payloadBytes", payload.length);
+        raftLog.of(event.payload()).ifPresent(text -> json.put("raftLog", text));
+        return json.put("payload", Base64.getEncoder().encodeToString(payload));
     }
 
     @Override

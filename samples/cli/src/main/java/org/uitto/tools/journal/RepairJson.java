@@ -15,10 +15,7 @@ final class RepairJson {
 
     static JsonLine of(JournalRepair.Plan plan, boolean isDone, Optional<Path> oldFiles) {
         List<JsonLine> lost = plan.lost().stream()
-                .map(range -> new JsonLine()
-                        .put("persistenceId", range.persistenceId())
-                        .put("firstSequenceNr", range.firstSequenceNr())
-                        .put("lastSequenceNr", range.lastSequenceNr()))
+                .map(range -> putRange(new JsonLine(), range))
                 .toList();
         return new JsonLine()
                 .put("kind", plan.kind().name().toLowerCase(Locale.ROOT))
@@ -34,10 +31,19 @@ final class RepairJson {
     }
 
     private static JsonLine finding(JournalFinding finding) {
+        return location(finding).put("what", finding.what());
+    }
+
+    static JsonLine location(JournalFinding finding) {
         return new JsonLine()
                 .put("severity", finding.severity().name().toLowerCase(Locale.ROOT))
                 .put("file", finding.file())
-                .put("offset", finding.offset())
-                .put("what", finding.what());
+                .put("offset", finding.offset());
+    }
+
+    static JsonLine putRange(JsonLine json, JournalFinding.Range range) {
+        return json.put("persistenceId", range.persistenceId())
+                .put("firstSequenceNr", range.firstSequenceNr())
+                .put("lastSequenceNr", range.lastSequenceNr());
     }
 }

@@ -1,14 +1,11 @@
 package org.uitto.tools.journal;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.Locale;
 import org.uitto.journal.segment.JournalFinding;
 import org.uitto.journal.segment.JournalRepair;
 import org.uitto.journal.segment.JournalReport;
+import org.uitto.tools.commandline.JsonLine;
 
 /** Prints the findings of a journal inspection, as text or JSON. */
 final class ReportText {
@@ -58,33 +55,21 @@ final class ReportText {
                 : finding.severity().name().toLowerCase(Locale.ROOT);
     }
 
-    static void json(PrintWriter out, JournalReport report) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator generator = new JsonFactory().createGenerator(text)) {
-            generator.writeStartObject();
-            generator.writeBooleanField("sound", report.isSound());
-            generator.writeNumberField("segments", report.segmentCount());
-            generator.writeNumberField("bytes", report.readBytes());
-            generator.writeNumberField("events", report.eventCount());
-            generator.writeNumberField("persistenceIds", report.persistenceIds());
-            generator.writeArrayFieldStart("findings");
-            for (JournalFinding finding : report.findings()) {
-                generator.writeStartObject();
-                generator.writeStringField("severity", finding.severity().name().toLowerCase(Locale.ROOT));
-                generator.writeStringField("file", finding.file());
-                generator.writeNumberField("offset", finding.offset());
-                if (finding.events().isPresent()) {
-                    JournalFinding.Range events = finding.events().get();
-                    generator.writeStringField("persistenceId", events.persistenceId());
-                    generator.writeNumberField("firstSequenceNr", events.firstSequenceNr());
-                    generator.writeNumberField("lastSequenceNr", events.lastSequenceNr());
-                }
-                generator.writeStringField("what", finding.what());
-                generator.writeEndObject();
-            }
-            generator.writeEndArray();
-            generator.writeEndObject();
-        }
-        out.println(text);
+    static void json(PrintWriter out, JournalReport report) {
+        out.println(new JsonLine()
+                .put("sound", report.isSound())
+                .put("segments", report.segmentCount())
+                .put("bytes", report.readBytes())
+                .put("events", report.eventCount())
+                .put("persistenceIds", report.persistenceIds())
+                .put(
+                        "findings",
+                        report.findings().stream().map(ReportText::json).toList()));
+    }
+
+    private static JsonLine json(JournalFinding finding) {
+        JsonLine json = RepairJson.location(finding);
+        finding.events().ifPresent(events -> RepairJson.putRange(json, events));
+        return json.put("what", finding.what());
     }
 }

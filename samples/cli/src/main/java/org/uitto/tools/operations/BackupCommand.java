@@ -76,7 +76,7 @@ public final class BackupCommand extends ClusterCommand {
     public Integer call() {
         List<String> groups = group.equals("all")
                 ? List.of()
-                : List.of(new GroupArgumentParser().convert(group).value());
+                : List.of(ArgumentTypes.group(group).value());
         Schedule periodic = schedule;
         if (periodic != null && (since != null || !(periodic.minutes >= 0.001) || periodic.keep < 1)) {
             throw new ParameterException(

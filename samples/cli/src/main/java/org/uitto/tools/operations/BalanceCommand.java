@@ -18,6 +18,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.operations.ArgumentTypes.NewMember;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -32,16 +33,14 @@ public final class BalanceCommand extends ClusterCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "NODE=HOST:PORT",
-            converter = NewMemberArgument.Converter.class,
             description =
                     "New nodes to include. They must be running, with only contact points in their configuration.")
-    private List<NewMemberArgument> added = new ArrayList<>();
+    private List<NewMember> added = new ArrayList<>();
 
     @Option(
             names = "--without",
             split = ",",
             paramLabel = "NODE",
-            converter = NodeArgumentParser.class,
             description = "Nodes to drain of all replicas, separated by commas.")
     private @Nullable List<NodeId> leaving;
 
@@ -56,7 +55,6 @@ public final class BalanceCommand extends ClusterCommand {
             names = "--groups",
             split = ",",
             paramLabel = "GROUP",
-            converter = GroupArgumentParser.class,
             description = "Only these groups, separated by commas. Default: all.")
     private @Nullable List<GroupId> groups;
 
@@ -86,7 +84,7 @@ public final class BalanceCommand extends ClusterCommand {
             BalancePlan plan = plan(balancing, goal);
             if (plan.obstacle().isPresent()) {
                 String reason = plan.obstacle().get();
-                printJson(() -> line(null, "refused", reason));
+                printJson(null, "refused", reason);
                 printError("Refused, and nothing has changed: " + reason);
                 return ExitCode.FAILED;
             }
@@ -106,7 +104,7 @@ public final class BalanceCommand extends ClusterCommand {
                 goal = goal.onNodes(replicas);
             }
             Set<NodeId> named = new HashSet<>();
-            for (NewMemberArgument each : added) {
+            for (NewMember each : added) {
                 if (!named.add(each.node())) {
                     throw new IllegalArgumentException(each.node() + " is named twice. Give each node once.");
                 }
@@ -203,22 +201,18 @@ public final class BalanceCommand extends ClusterCommand {
                         .collect(Collectors.joining(", "));
     }
 
-    private void printJson(Move move, String result, String reason) {
-        printJson(() -> line(move, result, reason));
-    }
-
     /**
      * Returns the JSON line of a move.
      *
      * @param move null if the result is not about one group
      */
-    private static JsonLine line(@Nullable Move move, String result, String reason) {
-        return new JsonLine()
+    private void printJson(@Nullable Move move, String result, String reason) {
+        printJson(() -> new JsonLine()
                 .put("group", move == null ? null : move.group())
                 .put("result", result)
                 .put("coming", move == null ? null : move.coming().keySet())
                 .put("leaving", move == null ? null : move.leaving())
                 .put("leader", move == null ? null : move.leader())
-                .put("reason", reason);
+                .put("reason", reason));
     }
 }

@@ -53,6 +53,10 @@ record ClusterView(
         NodeId node() {
             return status.group().node();
         }
+
+        Configuration configuration() {
+            return status.group().configuration();
+        }
     }
 
     ClusterView(
@@ -79,15 +83,11 @@ record ClusterView(
         Set<String> contacts = new TreeSet<>();
         byGroup.values().forEach(replicas -> {
             Set<NodeId> replied = replicas.stream().map(Replica::node).collect(Collectors.toSet());
-            replicas.forEach(replica -> replica.status()
-                    .group()
-                    .configuration()
-                    .members()
-                    .forEach((node, member) -> {
-                        if (!replied.contains(node)) {
-                            member.contact().ifPresent(contacts::add);
-                        }
-                    }));
+            replicas.forEach(replica -> replica.configuration().members().forEach((node, member) -> {
+                if (!replied.contains(node)) {
+                    member.contact().ifPresent(contacts::add);
+                }
+            }));
         });
         return contacts;
     }
@@ -104,8 +104,6 @@ record ClusterView(
                 return this;
             }
             leader.get()
-                    .status()
-                    .group()
                     .configuration()
                     .members()
                     .forEach((node, member) -> member.contact().ifPresent(members::add));
@@ -120,7 +118,7 @@ record ClusterView(
     /** Returns whether {@code replica} is on a node that its group has removed, or not added yet. */
     boolean isNonMember(Replica replica) {
         return leader(replica.group())
-                .filter(leader -> !leader.status().group().configuration().isMember(replica.node()))
+                .filter(leader -> !leader.configuration().isMember(replica.node()))
                 .isPresent();
     }
 
@@ -211,7 +209,7 @@ record ClusterView(
                 .or(() -> of(group, replica -> true)
                         .max(Comparator.comparingLong(
                                 replica -> replica.status().group().configurationIndex())))
-                .map(replica -> replica.status().group().configuration());
+                .map(Replica::configuration);
     }
 
     /** Returns the members of {@code group} whose replicas have not replied. */

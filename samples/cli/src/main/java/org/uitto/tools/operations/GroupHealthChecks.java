@@ -39,7 +39,7 @@ record GroupHealthChecks(ClusterView view) {
     }
 
     private static Set<StorageId> storages(Replica replica) {
-        return replica.status().group().configuration().members().values().stream()
+        return replica.configuration().members().values().stream()
                 .flatMap(member -> member.storage().stream())
                 .collect(Collectors.toSet());
     }

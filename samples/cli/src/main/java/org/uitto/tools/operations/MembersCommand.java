@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,8 +25,11 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.text.internal.NameSuggester;
+import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.OutputFormat;
+import org.uitto.tools.operations.ArgumentTypes.NewMember;
+import org.uitto.tools.operations.ArgumentTypes.Replacement;
 import org.uitto.tools.operations.ClusterView.Replica;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,7 +74,6 @@ public final class MembersCommand {
         @Parameters(
                 index = "0",
                 paramLabel = AllGroupsArgument.LABEL,
-                converter = GroupArgumentParser.class,
                 completionCandidates = AllGroupsArgument.class,
                 description = "The group; \"all\" for each group that the change applies to.")
         private GroupId group = new GroupId("none");
@@ -78,7 +81,6 @@ public final class MembersCommand {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = "Lists the members of GROUP, or of all groups, according to the leader's log.")
     int list(
             @Mixin ClusterOptions cluster,
@@ -87,7 +89,6 @@ public final class MembersCommand {
                             arity = "0..1",
                             paramLabel = AllGroupsArgument.LABEL,
                             completionCandidates = AllGroupsArgument.class,
-                            converter = GroupArgumentParser.class,
                             description = "Only this group. Default: all.")
                     @Nullable
                     GroupId group) {
@@ -120,7 +121,7 @@ public final class MembersCommand {
     }
 
     private static List<List<String>> rows(Replica leader, Set<NodeId> unresponsive) {
-        Configuration configuration = leader.status().group().configuration();
+        Configuration configuration = leader.configuration();
         return configuration.members().entrySet().stream()
                 .map(entry -> List.of(
                         leader.group().value(),
@@ -147,10 +148,7 @@ public final class MembersCommand {
         return stays ? (isTarget ? "voter" : "voter, leaving") : (isTarget ? "learner, to vote" : "learner");
     }
 
-    @Command(
-            name = "add",
-            mixinStandardHelpOptions = true,
-            description = "Adds nodes to GROUP. Each catches up as a learner, and then becomes a voter.")
+    @Command(name = "add", description = "Adds nodes to GROUP. Each catches up as a learner, and then becomes a voter.")
     int add(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions options,
@@ -160,11 +158,10 @@ public final class MembersCommand {
                             index = "1",
                             arity = "1..*",
                             paramLabel = NODE_LABEL,
-                            converter = NewMemberArgument.Converter.class,
                             description = "The nodes to add, with their addresses.")
-                    List<NewMemberArgument> nodes) {
+                    List<NewMember> nodes) {
         MembershipChange change = MembershipChange.NONE;
-        for (NewMemberArgument node : nodes) {
+        for (NewMember node : nodes) {
             change = learner
                     ? change.addingLearner(node.node(), node.member())
                     : change.adding(node.node(), node.member());
@@ -173,40 +170,26 @@ public final class MembersCommand {
         return run(cluster, options, List.of(), isMember -> adding);
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes nodes from GROUP.")
+    @Command(name = "remove", description = "Removes nodes from GROUP.")
     int remove(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions options,
-            @Parameters(
-                            index = "1",
-                            arity = "1..*",
-                            paramLabel = "NODE",
-                            converter = NodeArgumentParser.class,
-                            description = "The nodes to remove.")
+            @Parameters(index = "1", arity = "1..*", paramLabel = "NODE", description = "The nodes to remove.")
                     List<NodeId> nodes) {
         return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::removing));
     }
 
-    @Command(
-            name = "promote",
-            mixinStandardHelpOptions = true,
-            description = "Promotes learners of GROUP to voters, once they have caught up.")
+    @Command(name = "promote", description = "Promotes learners of GROUP to voters, once they have caught up.")
     int promote(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions options,
-            @Parameters(
-                            index = "1",
-                            arity = "1..*",
-                            paramLabel = "NODE",
-                            converter = NodeArgumentParser.class,
-                            description = "The learners to promote.")
+            @Parameters(index = "1", arity = "1..*", paramLabel = "NODE", description = "The learners to promote.")
                     List<NodeId> nodes) {
         return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::promoting));
     }
 
     @Command(
             name = "replace",
-            mixinStandardHelpOptions = true,
             description =
                     "Replaces nodes of GROUP in one change. No node is removed before all new ones have caught up.")
     int replace(
@@ -216,17 +199,16 @@ public final class MembersCommand {
                             index = "1",
                             arity = "1..*",
                             paramLabel = "OLD=NEW=HOST:PORT",
-                            converter = MemberReplacementArgument.Converter.class,
                             description =
                                     "The old node, the new node, and the new node's address. If both are the same node, only its address changes.")
-                    List<MemberReplacementArgument> replacements) {
+                    List<Replacement> replacements) {
         return run(
                 cluster,
                 options,
-                replacements.stream().map(MemberReplacementArgument::leaving).toList(),
+                replacements.stream().map(Replacement::leaving).toList(),
                 isMember -> {
                     MembershipChange change = MembershipChange.NONE;
-                    for (MemberReplacementArgument each : replacements) {
+                    for (Replacement each : replacements) {
                         if (isMember.test(each.leaving())) {
                             change = change.replacing(
                                     each.leaving(),
@@ -238,14 +220,13 @@ public final class MembersCommand {
                 });
     }
 
-    private interface Step {
-        MembershipChange and(MembershipChange change, NodeId node);
-    }
-
-    private static MembershipChange each(List<NodeId> nodes, Predicate<NodeId> isMember, Step step) {
+    private static MembershipChange each(
+            List<NodeId> nodes,
+            Predicate<NodeId> isMember,
+            BiFunction<MembershipChange, NodeId, MembershipChange> step) {
         MembershipChange change = MembershipChange.NONE;
         for (NodeId node : nodes) {
-            change = isMember.test(node) ? step.and(change, node) : change;
+            change = isMember.test(node) ? step.apply(change, node) : change;
         }
         return change;
     }
@@ -266,7 +247,8 @@ public final class MembersCommand {
         MembershipChange change = changes.apply(node -> true);
         return cluster.withClient(raft -> {
             CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
-                    () -> ClusterView.query(raft, cluster.timeout()), MembersCommand::inBackground);
+                    () -> ClusterView.query(raft, cluster.timeout()),
+                    task -> DaemonThreads.start("uitto-cluster-view", task));
             if (group.equals(AllGroupsArgument.NAME) && AllGroupsArgument.areMeantBy(group, all.join())) {
                 return runForAll(raft, options, wait, all.join(), members, changes);
             } else if (!change.removed().isEmpty()) {
@@ -344,12 +326,6 @@ public final class MembersCommand {
         } catch (IllegalArgumentException e) { // An address is invalid.
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
-    }
-
-    private static void inBackground(Runnable task) {
-        Thread thread = new Thread(task, "uitto-cluster-view");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private int reportUnknownGroup(ChangeOptions options, Optional<String> message) {

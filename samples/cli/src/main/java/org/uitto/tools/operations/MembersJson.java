@@ -16,7 +16,7 @@ final class MembersJson {
 
     /** Returns one line for each member of the leader's group. */
     static List<JsonLine> of(Replica leader, Set<NodeId> unresponsive) {
-        Configuration configuration = leader.status().group().configuration();
+        Configuration configuration = leader.configuration();
         return configuration.members().entrySet().stream()
                 .map(member -> {
                     String[] part = MembersCommand.roleText(configuration, member.getKey())

@@ -33,7 +33,6 @@ public final class RecoverCommand extends ClusterCommand {
             names = "--lost",
             split = ",",
             paramLabel = "NODE",
-            converter = NodeArgumentParser.class,
             description =
                     "The permanently lost nodes, separated by commas. They can never rejoin the group with their data.")
     private @Nullable List<NodeId> lost;
@@ -57,7 +56,7 @@ public final class RecoverCommand extends ClusterCommand {
                         .map(GroupId::value)
                         .forEach(groups::add);
             } else {
-                groups.add(new GroupArgumentParser().convert(group).value());
+                groups.add(ArgumentTypes.group(group).value());
             }
             if (groups.isEmpty()) {
                 printError("No node responds at any of " + raft.operations().contacts()

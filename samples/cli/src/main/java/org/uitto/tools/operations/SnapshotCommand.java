@@ -25,17 +25,11 @@ public final class SnapshotCommand extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = AllGroupsArgument.LABEL,
-            converter = GroupArgumentParser.class,
             completionCandidates = AllGroupsArgument.class,
             description = "The group, or \"all\".")
     private GroupId named = new GroupId("none");
 
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "NODE",
-            converter = NodeArgumentParser.class,
-            description = "Take the snapshot only on this node.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE", description = "Take the snapshot only on this node.")
     private @Nullable NodeId node;
 
     @Override

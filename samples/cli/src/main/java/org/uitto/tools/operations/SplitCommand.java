@@ -39,7 +39,6 @@ public final class SplitCommand extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = "GROUP|TYPE",
-            converter = GroupArgumentParser.class,
             description = "A group such as entities-Account, or an entity type such as Account.")
     private GroupId named = new GroupId("none");
 

@@ -45,7 +45,6 @@ public final class StatusCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = AllGroupsArgument.LABEL,
             completionCandidates = AllGroupsArgument.class,
-            converter = GroupArgumentParser.class,
             description = "Only this group. Default: all.")
     private @Nullable GroupId named;
 

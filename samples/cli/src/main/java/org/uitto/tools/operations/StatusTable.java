@@ -60,7 +60,7 @@ final class StatusTable {
                 String.valueOf(group.commitIndex()),
                 String.valueOf(status.appliedIndex()),
                 group.log().snapshot().map(at -> String.valueOf(at.index())).orElse("-"),
-                size(group.log().lengthBytes()),
+                BackupText.size(group.log().lengthBytes()),
                 seen.filter(PeerStatus::isMatchKnown)
                         .map(peer -> String.valueOf(peer.lagEntries()))
                         .orElse("-"),
@@ -122,15 +122,6 @@ final class StatusTable {
     /** Returns the name of a constant in lower case, with hyphens. */
     static String kebabCase(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    private static String size(long bytes) {
-        if (bytes < 1024) {
-            return bytes + " B";
-        }
-        return bytes < 1024 * 1024
-                ? String.format(Locale.ROOT, "%.1f KiB", bytes / 1024.0)
-                : String.format(Locale.ROOT, "%.1f MiB", bytes / 1024.0 / 1024.0);
     }
 
     /** Formats {@code rows} as lines with aligned columns. */

@@ -8,6 +8,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.IntConsumer;
+import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.terminal.FullScreen;
 import org.uitto.tools.terminal.ScreenLine;
@@ -88,8 +89,8 @@ public final class TopCommand implements Callable<Integer> {
 
     private static int show(FullScreen screen, TopPoller poller) {
         BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-        Thread pollingThread = start("top-looks", () -> poll(poller, events));
-        start("top-keys", () -> read(screen::key, key -> events.add(new Event.Pressed(key))));
+        Thread pollingThread = DaemonThreads.start("top-looks", () -> poll(poller, events));
+        DaemonThreads.start("top-keys", () -> read(screen::key, key -> events.add(new Event.Pressed(key))));
         screen.show(List.of(ScreenLine.plain("Querying the nodes ...")), screen.size());
         Optional<TopScreen> frame = Optional.empty();
         TopScreen.Order order = TopScreen.Order.WRITES;
@@ -126,13 +127,6 @@ public final class TopCommand implements Callable<Integer> {
         } finally {
             pollingThread.interrupt();
         }
-    }
-
-    private static Thread start(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
     }
 
     private static void poll(TopPoller poller, BlockingQueue<Event> events) {

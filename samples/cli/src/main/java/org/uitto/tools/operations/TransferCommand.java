@@ -21,17 +21,11 @@ public final class TransferCommand extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = AllGroupsArgument.LABEL,
-            converter = GroupArgumentParser.class,
             completionCandidates = AllGroupsArgument.class,
             description = "The group, or \"all\".")
     private GroupId named = new GroupId("none");
 
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "NODE",
-            converter = NodeArgumentParser.class,
-            description = "The new leader.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE", description = "The new leader.")
     private @Nullable NodeId node;
 
     @Override

@@ -7,13 +7,13 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.node.Contact;
 import org.uitto.samples.etcd.database.EtcdDataFolder;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.server.ServiceCommand;
+import org.uitto.tools.server.ServiceSettings;
 import org.uitto.tools.server.ServingNode;
 
 /**
@@ -63,7 +63,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
      */
     static EmbeddedEtcd start(Config settings, String host, int port) {
         Config all = ConfigFactory.parseResources("etcd-node.conf")
-                .withFallback(port == 0 ? EtcdSettings.withoutOwnAddress(settings) : settings)
+                .withFallback(port == 0 ? new ServiceSettings(settings, "uitto-etcd").withoutOwnAddress() : settings)
                 .resolve();
         EtcdSettings own = EtcdSettings.of(all);
         Path journal = journalOf(all);
@@ -83,12 +83,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         Config settings = system.settings().config();
         ServingNode.requireKryoIds(settings, "etcd");
         EtcdSettings own = EtcdSettings.of(settings);
-        String node = settings.getString("uitto.node");
-        Contact address = own.addresses().get(node);
-        if (address == null) {
-            throw new SettingsRefused("uitto-etcd.addresses has no client address for node " + node
-                    + ". Add one such as " + node + " = \"127.0.0.1:2379\".");
-        }
+        Contact address = new ServiceSettings(settings, "uitto-etcd").ownAddress(2379);
         EtcdServer.start(system, new InetSocketAddress(address.host(), address.port()), own);
     }
 
@@ -103,11 +98,6 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
     ActorSystem<Void> system() {
         return node.system();
-    }
-
-    /** Returns the error, if the server stopped because its replica failed. */
-    Optional<String> trouble() {
-        return node.haltReason();
     }
 
     /** Stops the server. Its data is kept. */

@@ -25,6 +25,7 @@ import org.uitto.NodeStatus;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
@@ -277,7 +278,7 @@ final class EtcdNode {
         }
         return sendAs(caller, local.latest().auth(), expected, command).exceptionallyCompose(failure -> {
             // This replica may not have known yet that authentication is enabled, or with which token key.
-            boolean mayBeStale = GrpcReplies.cause(failure) instanceof AuthError.Denial denial
+            boolean mayBeStale = StageFailures.causeOf(failure) instanceof AuthError.Denial denial
                     && (denial.error() == AuthError.USER_EMPTY || denial.error() == AuthError.INVALID_TOKEN);
             return mayBeStale
                     ? readLinearizable().thenCompose(state -> sendAs(caller, state.auth(), expected, command))
@@ -343,7 +344,7 @@ final class EtcdNode {
     }
 
     private static RuntimeException toEtcdError(Throwable failure) {
-        Throwable cause = GrpcReplies.cause(failure);
+        Throwable cause = StageFailures.causeOf(failure);
         if (cause instanceof TimeoutException || cause instanceof ReplicationException.UnknownOutcome) {
             return EtcdError.TIMEOUT.refusal();
         } else if (cause instanceof ReplicationException.NotLeader) {

@@ -97,9 +97,4 @@ record EtcdSettings(
     String scheme() {
         return tls.isPresent() ? "https://" : "http://";
     }
-
-    /** Removes this node's client address, for a node that listens on a different one. */
-    static Config withoutOwnAddress(Config settings) {
-        return new ServiceSettings(settings, ROOT).withoutOwnAddress();
-    }
 }

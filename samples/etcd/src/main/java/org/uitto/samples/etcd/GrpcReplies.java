@@ -7,12 +7,12 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.StageFailures;
 
 /** Completes gRPC calls with an asynchronous response or an error status. */
 final class GrpcReplies {
@@ -70,7 +70,7 @@ final class GrpcReplies {
 
     /** Converts {@code failure} to a gRPC status. */
     static StatusRuntimeException failure(Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = StageFailures.causeOf(failure);
         if (cause instanceof EtcdError.Refusal refusal) {
             return refusal.error().status().asRuntimeException();
         } else if (cause instanceof StatusRuntimeException status) {
@@ -80,11 +80,6 @@ final class GrpcReplies {
         }
         LOG.error("etcd request failed", cause);
         return Status.INTERNAL.withDescription(cause.toString()).asRuntimeException();
-    }
-
-    /** Returns the exception that failed a stage. */
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Converts an etcd message to the equivalent generated class of another library. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.samples.etcd.auth.Credentials;
 
 /** etcd's {@code KV} service. Reads use the local replica; writes go to the replicated actor. */
@@ -125,7 +126,7 @@ final class KvService extends KVGrpc.KVImplBase {
     }
 
     private static boolean isTooLarge(Throwable failure) {
-        return GrpcReplies.cause(failure) instanceof EtcdError.Refusal refusal
+        return StageFailures.causeOf(failure) instanceof EtcdError.Refusal refusal
                 && refusal.error() == EtcdError.REQUEST_TOO_LARGE;
     }
 

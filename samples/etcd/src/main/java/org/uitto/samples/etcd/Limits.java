@@ -13,10 +13,6 @@ import com.ibm.etcd.api.KeyValue;
 record Limits(long historyRevisions, long historyBytes, long storeBytes, long minRevision) {
     private static final long REVISIONS_WHEN_FULL = 1_000;
 
-    Limits(long historyRevisions, long historyBytes, long storeBytes) {
-        this(historyRevisions, historyBytes, storeBytes, 1);
-    }
-
     /** Returns whether the store exceeds its quota. */
     boolean isFull(Store store) {
         return store.latest().storedBytes() > storeBytes;

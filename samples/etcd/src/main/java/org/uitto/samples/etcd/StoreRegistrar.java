@@ -15,7 +15,6 @@ import com.ibm.etcd.api.PutResponse;
 import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
 import com.ibm.etcd.api.TxnResponse;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -23,6 +22,7 @@ import org.pcollections.TreePMap;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
+import org.uitto.kryo.internal.builtin.LeafValueSerializer;
 import org.uitto.samples.etcd.auth.AuthChange;
 import org.uitto.samples.etcd.auth.AuthCodec;
 import org.uitto.samples.etcd.auth.AuthState;
@@ -53,32 +53,16 @@ public final class StoreRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
         KryoLimits limits = registrations.limits();
+        AuthCodec codec = new AuthCodec(limits);
         registrations.register(Store.class, STORE, new StoreSerializer(limits));
         registrations.register(TxnRequest.class, TXN_REQUEST, new MessageSerializer<>(limits, TxnRequest.parser()));
         registrations.register(TxnResponse.class, TXN_RESPONSE, new MessageSerializer<>(limits, TxnResponse.parser()));
         registrations.register(RequestOp.class, REQUEST_OP, new MessageSerializer<>(limits, RequestOp.parser()));
         registrations.register(PutRequest.class, PUT_REQUEST, new MessageSerializer<>(limits, PutRequest.parser()));
         registrations.register(PutResponse.class, PUT_RESPONSE, new MessageSerializer<>(limits, PutResponse.parser()));
-        registrations.register(AuthChange.class, AUTH_CHANGE, new AuthChangeSerializer(limits));
+        registrations.register(
+                AuthChange.class, AUTH_CHANGE, new LeafValueSerializer<AuthChange>(codec::write, codec::readChange));
         registrations.register(ImportBatch.class, IMPORT_BATCH, new ImportBatchSerializer(limits));
-    }
-
-    private static final class AuthChangeSerializer extends ImmutableSerializer<AuthChange> {
-        private final AuthCodec codec;
-
-        AuthChangeSerializer(KryoLimits limits) {
-            this.codec = new AuthCodec(limits);
-        }
-
-        @Override
-        public void write(Kryo kryo, Output output, AuthChange change) {
-            codec.write(output, change);
-        }
-
-        @Override
-        public AuthChange read(Kryo kryo, Input input, Class<? extends AuthChange> type) {
-            return codec.readChange(input);
-        }
     }
 
     private static final class ImportBatchSerializer extends ImmutableSerializer<ImportBatch> {
@@ -241,12 +225,7 @@ public final class StoreRegistrar implements KryoRegistrar {
         }
 
         private List<KeyValue> readAll(Input input) {
-            int count = limits.readCount(input, 1);
-            List<KeyValue> all = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                all.add(keyValues.read(input));
-            }
-            return all;
+            return codec.readList(input, () -> keyValues.read(input));
         }
 
         @Override

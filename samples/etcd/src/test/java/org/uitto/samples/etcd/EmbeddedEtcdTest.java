@@ -91,7 +91,7 @@ class EmbeddedEtcdTest {
                         .get();
             }
 
-            assertTrue(etcd.trouble().isPresent());
+            assertTrue(etcd.node().haltReason().isPresent());
         }
     }
 

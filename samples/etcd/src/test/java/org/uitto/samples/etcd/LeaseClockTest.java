@@ -15,7 +15,7 @@ import org.uitto.samples.etcd.RevisionedStore.Event;
 class LeaseClockTest {
     private long nowMillis;
     private final Rehearsal<Command, Event, Store> store = Rehearsal.of(new RevisionedStore(
-            new Limits(100, 1 << 20, 1 << 20), ignored -> {}, new ReplicaEnvironment(() -> nowMillis, floor -> {})));
+            new Limits(100, 1 << 20, 1 << 20, 1), ignored -> {}, new ReplicaEnvironment(() -> nowMillis, floor -> {})));
     private Store state = store.emptyState();
 
     private void after(long millis, Command command) {

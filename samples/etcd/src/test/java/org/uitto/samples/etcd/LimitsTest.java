@@ -41,7 +41,7 @@ class LimitsTest {
 
     @Test
     void compactsAutomaticallyByRevisionCount() {
-        var store = store(new Limits(80, 1_000_000, 1_000_000));
+        var store = store(new Limits(80, 1_000_000, 1_000_000, 1));
         Store state = store.emptyState();
 
         for (int i = 0; i < 1_000; i++) {
@@ -56,7 +56,7 @@ class LimitsTest {
 
     @Test
     void compactsAutomaticallyByHistorySize() {
-        var store = store(new Limits(1_000_000, 10_000, 1_000_000));
+        var store = store(new Limits(1_000_000, 10_000, 1_000_000, 1));
         Store state = store.emptyState();
 
         for (int i = 0; i < 1_000; i++) {
@@ -69,7 +69,7 @@ class LimitsTest {
 
     @Test
     void acceptsWritesAgainAfterADelete() {
-        var store = store(new Limits(1, 1, 1_000));
+        var store = store(new Limits(1, 1, 1_000, 1));
         Store state = store.emptyState();
         for (int i = 0; i < 20; i++) {
             state = write(store, state, all(put("k" + i, VALUE))).state();
@@ -91,7 +91,7 @@ class LimitsTest {
 
     @Test
     void refusesPutsButNotDeletesAtTheMemoryLimitOfANode() {
-        var behavior = new RevisionedStore(new Limits(100, 1_000_000, 1_000_000), committed -> {});
+        var behavior = new RevisionedStore(new Limits(100, 1_000_000, 1_000_000, 1), committed -> {});
         var store = Rehearsal.of(behavior);
         Store state = write(store, store.emptyState(), all(put("k", VALUE))).state();
 
@@ -111,7 +111,7 @@ class LimitsTest {
 
     @Test
     void countsTheMemoryOverheadOfSmallKeys() {
-        var store = store(new Limits(1, 1, 10_000));
+        var store = store(new Limits(1, 1, 10_000, 1));
         Store state = store.emptyState();
         for (int i = 0; i < 60; i++) {
             state = write(store, state, all(put("k" + i, ""))).state();
@@ -134,7 +134,7 @@ class LimitsTest {
 
     @Test
     void keepsTheHistoryWhenTheStoreIsFull() {
-        var store = store(new Limits(100_000, 1_000_000, 1_000));
+        var store = store(new Limits(100_000, 1_000_000, 1_000, 1));
         Store state = store.emptyState();
         for (int i = 0; i < 20; i++) {
             state = write(store, state, all(put("k" + i, VALUE))).state();
@@ -149,7 +149,7 @@ class LimitsTest {
 
     @Test
     void refusesATransactionThatScansTheStoreThousandsOfTimes() {
-        var store = store(new Limits(100, 1 << 20, 1 << 30));
+        var store = store(new Limits(100, 1 << 20, 1 << 30, 1));
         Store state = write(
                         store,
                         Store.EMPTY,

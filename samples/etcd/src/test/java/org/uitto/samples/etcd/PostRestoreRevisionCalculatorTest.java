@@ -44,7 +44,7 @@ class PostRestoreRevisionCalculatorTest {
 
     @Test
     void servesNothingBeforeTheRevisionIsBumped() {
-        RevisionedStore behavior = new RevisionedStore(new Limits(100, 1 << 20, 1 << 20), state -> {});
+        RevisionedStore behavior = new RevisionedStore(new Limits(100, 1 << 20, 1 << 20, 1), state -> {});
         var store = Rehearsal.of(behavior);
         var put = new RevisionedStore.Put(Requests.put("key", "value").getRequestPut(), Rehearsal.asker());
         Store before = store.handle(store.emptyState(), put).state();

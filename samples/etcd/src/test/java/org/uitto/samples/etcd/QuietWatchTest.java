@@ -26,7 +26,7 @@ import org.uitto.samples.etcd.RevisionedStore.Event;
 
 /** A watch continues across compacted revisions if, and only if, it has missed nothing in them. */
 class QuietWatchTest {
-    private static final Limits LIMITS = new Limits(40, 1 << 20, 1 << 30);
+    private static final Limits LIMITS = new Limits(40, 1 << 20, 1 << 30, 1);
 
     private boolean isUpgraded;
     private final Rehearsal<Command, Event, Store> store = Rehearsal.of(behavior());

@@ -31,7 +31,7 @@ import org.uitto.testkit.TestKitReport;
 
 /** The store on simulated clusters, against a model that keeps a copy of everything for each revision. */
 class RevisionedStoreTest {
-    private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30);
+    private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30, 1);
 
     private static ReplicatedTestKit<Command, Event, Store> store() {
         return ReplicatedTestKit.of(RevisionedStore.NAME, () -> new RevisionedStore(AMPLE, state -> {}));

@@ -39,7 +39,7 @@ import org.uitto.tools.commandline.SettingsRefused;
 /** The import of snapshots that this server has exported. {@code MigrationTest} imports those of a real etcd. */
 @Timeout(300)
 class SnapshotImportTest {
-    private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30);
+    private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30, 1);
 
     private final Rehearsal<Command, Event, Store> store = Rehearsal.of(new RevisionedStore(AMPLE, state -> {}));
 
@@ -136,7 +136,7 @@ class SnapshotImportTest {
         assertRefused("hash does not match", corrupt, AMPLE);
         assertRefused("etcdctl snapshot save", Arrays.copyOf(intact, intact.length - 32), AMPLE);
         assertRefused("not an etcd database", new byte[8224], AMPLE);
-        assertRefused("uitto-etcd.store-bytes", intact, new Limits(100, 100_000, 100_000));
+        assertRefused("uitto-etcd.store-bytes", intact, new Limits(100, 100_000, 100_000, 1));
     }
 
     private static void assertRefused(String reason, byte[] file, Limits limits) {

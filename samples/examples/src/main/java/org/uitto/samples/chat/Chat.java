@@ -51,11 +51,6 @@ public final class Chat {
         this.node = node;
     }
 
-    /** The name of the replicated actor that lists the rooms. */
-    public static String directory() {
-        return Directory.NAME;
-    }
-
     /** Runs the chat on this node. */
     public static Chat start(ActorSystem<?> system, WebSettings web) {
         ActorRef<ChatNode.Input> node = system.systemActorOf(ChatNode.create(web), "chat", Props.empty());

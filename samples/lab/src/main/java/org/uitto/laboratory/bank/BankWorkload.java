@@ -23,6 +23,7 @@ import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Teller;
+import org.uitto.tools.commandline.DaemonThreads;
 
 /** The bank's workload: alternates between one second of transfers and an audit of all balances. */
 final class BankWorkload {
@@ -48,9 +49,7 @@ final class BankWorkload {
     void open() throws InterruptedException, ExecutionException, TimeoutException {
         askAll(number -> deposit(number, BankResults.OPENING_BALANCE));
         audit();
-        Thread thread = new Thread(this::work, "bank");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("bank", this::work);
     }
 
     /** Stops after a final audit. */

@@ -51,8 +51,7 @@ public final class ChaosCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NEMESIS",
             converter = NemesisConverter.class,
-            description = "The faults to inject, separated by commas. Default: all of ${COMPLETION-CANDIDATES}.",
-            completionCandidates = NemesisNames.class)
+            description = "The faults to inject, separated by commas. Default: all of ${COMPLETION-CANDIDATES}.")
     private List<Nemesis> nemeses = List.of(Nemesis.values());
 
     @Option(
@@ -160,15 +159,6 @@ public final class ChaosCommand implements Callable<Integer> {
 
         ClusterSizes() {
             super(List.of("3", "5"));
-        }
-    }
-
-    /** The names of all nemeses. */
-    static final class NemesisNames extends ArrayList<String> {
-        private static final long serialVersionUID = 1;
-
-        NemesisNames() {
-            super(Arrays.stream(Nemesis.values()).map(Nemesis::toString).toList());
         }
     }
 }

@@ -18,8 +18,6 @@ import org.uitto.role.GroupStatus.Role;
 
 /** Polls the status of all nodes on its own thread, and records their history. */
 final class ClusterObserver implements AutoCloseable {
-    /** The default actors: the store under test, and a counter. */
-    static final List<SampleActor> ACTORS = List.of(SampleActor.KV, SampleActor.COUNTER);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration STATUS_TIMEOUT = Duration.ofMillis(600);
@@ -54,11 +52,6 @@ final class ClusterObserver implements AutoCloseable {
     private final Map<SampleActor, ReplicaStatuses> latest = new HashMap<>();
     private long pollCount;
     private volatile boolean closed;
-
-    /** Observes nodes that run {@link #ACTORS}. */
-    ClusterObserver(LocalCluster cluster, ActorSystem<?> system, long startNanos) {
-        this(ACTORS, cluster, system, startNanos);
-    }
 
     /** Polls through {@code system}; times are relative to {@code startNanos}. */
     ClusterObserver(List<SampleActor> actors, LocalCluster cluster, ActorSystem<?> system, long startNanos) {

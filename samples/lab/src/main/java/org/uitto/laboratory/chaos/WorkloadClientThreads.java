@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.commandline.DaemonThreads;
 
 /** All clients of a run, each on its own thread, spread over a few actor systems that find the leader independently. */
 final class WorkloadClientThreads implements AutoCloseable {
@@ -35,11 +36,6 @@ final class WorkloadClientThreads implements AutoCloseable {
     private final OperationHistoryRecorder<StoreOperation, StoreReply> store;
     private final OperationHistoryRecorder<CounterClient.Input, Long> counter;
     private volatile boolean stopping;
-
-    /** Creates clients of the keyed store. */
-    WorkloadClientThreads(Path clientConfig, long startNanos) {
-        this(clientConfig, startNanos, system -> new KeyedStoreConnection(system, REPLY_TIMEOUT));
-    }
 
     /**
      * Creates the clients without starting them.
@@ -93,22 +89,17 @@ final class WorkloadClientThreads implements AutoCloseable {
     }
 
     private void start(Random random, ClientStep step) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        while (!stopping) {
-                            boolean ok = step.run() == Outcome.OK;
-                            TimeUnit.MILLISECONDS.sleep(
-                                    random.nextInt(2 * MEAN_THINK_MILLIS) + (ok ? 0 : AFTER_FAILURE_MILLIS));
-                        }
-                    } catch (InterruptedException e) {
-                        // The run is over.
-                    }
-                },
-                "client-" + threads.size());
-        thread.setDaemon(true);
-        threads.add(thread);
-        thread.start();
+        threads.add(DaemonThreads.start("client-" + threads.size(), () -> {
+            try {
+                while (!stopping) {
+                    boolean ok = step.run() == Outcome.OK;
+                    TimeUnit.MILLISECONDS.sleep(
+                            random.nextInt(2 * MEAN_THINK_MILLIS) + (ok ? 0 : AFTER_FAILURE_MILLIS));
+                }
+            } catch (InterruptedException e) {
+                // The run is over.
+            }
+        }));
     }
 
     /** Stops the clients after their current operations. */

@@ -1,6 +1,5 @@
 package org.uitto.laboratory.cluster;
 
-import com.typesafe.config.Config;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
@@ -16,77 +15,25 @@ import org.uitto.samples.kv.KeyedStore;
 /** The replicated actors that a node of the samples can run. */
 public enum SampleActor {
     /** A counter. */
-    COUNTER(Counter.NAME) {
-        @Override
-        public void start(Raft raft, Config settings) {
-            raft.start(ReplicatedActor.of(Counter.NAME, Counter::new));
-        }
-    },
+    COUNTER(Counter.NAME),
     /** An append log that counts bytes. */
-    LEDGER(AppendLog.NAME) {
-        @Override
-        public void start(Raft raft, Config settings) {
-            raft.start(ReplicatedActor.of(AppendLog.NAME, AppendLog::new));
-        }
-    },
+    LEDGER(AppendLog.NAME),
     /** {@code uitto-ledgers.count} append logs, named {@code ledger-0} and so on. */
-    LEDGERS(AppendLog.NAME + "-0") {
-        @Override
-        public void start(Raft raft, Config settings) {
-            for (int i = 0; i < settings.getInt("uitto-ledgers.count"); i++) {
-                raft.start(ReplicatedActor.of(AppendLog.NAME + "-" + i, AppendLog::new));
-            }
-        }
-    },
+    LEDGERS(AppendLog.NAME + "-0"),
     /** A key-value store of strings. */
-    KV(KeyedStore.NAME) {
-        @Override
-        public void start(Raft raft, Config settings) {
-            raft.start(ReplicatedActor.of(KeyedStore.NAME, KeyedStore::new));
-        }
-    },
+    KV(KeyedStore.NAME),
     /** A store of blobs, with an arbitrarily large state. */
-    HOARD(LargeStore.NAME) {
-        @Override
-        public void start(Raft raft, Config settings) {
-            raft.start(ReplicatedActor.of(LargeStore.NAME, LargeStore::new));
-        }
-    },
+    HOARD(LargeStore.NAME),
     /** Bank accounts, as entities. */
-    ACCOUNTS(Account.KEY.group()) {
-        @Override
-        public void start(ActorSystem<?> system) {
-            ClusterSharding.get(system).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
-        }
-    },
+    ACCOUNTS(Account.KEY.group()),
     /** Entities that each store a small payload. */
-    LEAVES(TextEntity.KEY.group()) {
-        @Override
-        public void start(ActorSystem<?> system) {
-            ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, context -> new TextEntity()));
-        }
-    },
+    LEAVES(TextEntity.KEY.group()),
     /** The etcd server. */
-    ETCD("etcd") {
-        @Override
-        public void start(ActorSystem<?> system) {
-            // The etcd server starts the replica.
-        }
-    },
+    ETCD("etcd"),
     /** The Redis server. */
-    REDIS("redis") {
-        @Override
-        public void start(ActorSystem<?> system) {
-            // The Redis server starts the replicas.
-        }
-    },
+    REDIS("redis"),
     /** Chat rooms, with a web page. */
-    CHAT("chat-rooms") {
-        @Override
-        public void start(Raft raft, Config settings) {
-            // The chat's web server starts the replicas.
-        }
-    };
+    CHAT("chat-rooms");
 
     private final String id;
 
@@ -101,11 +48,21 @@ public enum SampleActor {
 
     /** Starts this node's replica. */
     public void start(ActorSystem<?> system) {
-        start(Raft.get(system), system.settings().config());
-    }
-
-    /** Starts this node's replica with {@code settings}. Not supported for entities, which need the actor system. */
-    public void start(Raft raft, Config settings) {
-        throw new UnsupportedOperationException(id + " needs an actor system to start: use start(ActorSystem)");
+        Raft raft = Raft.get(system);
+        switch (this) {
+            case COUNTER -> raft.start(ReplicatedActor.of(id, Counter::new));
+            case LEDGER -> raft.start(ReplicatedActor.of(id, AppendLog::new));
+            case LEDGERS -> {
+                for (int i = 0; i < system.settings().config().getInt("uitto-ledgers.count"); i++) {
+                    raft.start(ReplicatedActor.of(AppendLog.NAME + "-" + i, AppendLog::new));
+                }
+            }
+            case KV -> raft.start(ReplicatedActor.of(id, KeyedStore::new));
+            case HOARD -> raft.start(ReplicatedActor.of(id, LargeStore::new));
+            case ACCOUNTS ->
+                ClusterSharding.get(system).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
+            case LEAVES -> ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, context -> new TextEntity()));
+            case ETCD, REDIS, CHAT -> {} // Their servers start the replicas.
+        }
     }
 }

@@ -12,6 +12,7 @@ import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
+import org.uitto.tools.commandline.DaemonThreads;
 
 /** The demo's output: one line per event and, in a terminal, a live status area below. */
 final class DemoConsoleOutput {
@@ -36,21 +37,17 @@ final class DemoConsoleOutput {
     /** Completes when Enter is pressed; never if standard input is closed. */
     static CompletableFuture<Void> enter() {
         CompletableFuture<Void> entered = new CompletableFuture<>();
-        Thread watch = new Thread(
-                () -> {
-                    try {
-                        for (int read = System.in.read(); read >= 0; read = System.in.read()) {
-                            if (read == '\n') {
-                                entered.complete(null);
-                            }
-                        }
-                    } catch (IOException e) {
-                        // Standard input is unavailable.
+        DaemonThreads.start("enter-watch", () -> {
+            try {
+                for (int read = System.in.read(); read >= 0; read = System.in.read()) {
+                    if (read == '\n') {
+                        entered.complete(null);
                     }
-                },
-                "enter-watch");
-        watch.setDaemon(true);
-        watch.start();
+                }
+            } catch (IOException e) {
+                // Standard input is unavailable.
+            }
+        });
         return entered;
     }
 

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -60,8 +59,8 @@ final class DiskImages implements AutoCloseable {
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
                 file.setLength(IMAGE_BYTES);
             }
-            ExternalCommand.run(List.of("mkfs.ext4", "-q", "-F", "-m", "0", image.toString()));
-            ExternalCommand.run(List.of("mount", "-o", "loop,noatime", image.toString(), mountPoint.toString()));
+            ExternalCommand.run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
+            ExternalCommand.run("mount", "-o", "loop,noatime", image.toString(), mountPoint.toString());
             mountPoints.put(node, mountPoint);
             images.put(node, image);
         } catch (IOException e) {

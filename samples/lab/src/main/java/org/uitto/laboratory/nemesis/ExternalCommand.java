@@ -18,7 +18,7 @@ final class ExternalCommand {
      *
      * @throws UnsupportedFaultException with the program's output, if it is missing or fails
      */
-    static void run(List<String> command) throws UnsupportedFaultException {
+    static void run(String... command) throws UnsupportedFaultException {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -30,10 +30,10 @@ final class ExternalCommand {
                         + (output.isEmpty() ? " with exit code " + exitCode : ": " + output.replace('\n', ' ')));
             }
         } catch (IOException e) {
-            throw new UnsupportedFaultException("\"" + command.get(0) + "\" can't be run: is it installed?");
+            throw new UnsupportedFaultException("\"" + command[0] + "\" can't be run: is it installed?");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UnsupportedFaultException("interrupted while \"" + command.get(0) + "\" ran");
+            throw new UnsupportedFaultException("interrupted while \"" + command[0] + "\" ran");
         }
     }
 
@@ -44,7 +44,7 @@ final class ExternalCommand {
      */
     static void mustRun(String... command) {
         try {
-            run(List.of(command));
+            run(command);
         } catch (UnsupportedFaultException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
@@ -53,7 +53,7 @@ final class ExternalCommand {
     /** Runs a cleanup command, ignoring failure. */
     static void tryToRun(String... command) {
         try {
-            run(List.of(command));
+            run(command);
         } catch (UnsupportedFaultException e) {
             // There was nothing to clean up.
         }
@@ -77,7 +77,7 @@ final class ExternalCommand {
         try {
             List<String> command = new ArrayList<>(List.of("cc", "-O2", "-o", binary.toString(), copy.toString()));
             command.addAll(List.of(options));
-            run(command);
+            run(command.toArray(String[]::new));
         } catch (UnsupportedFaultException e) {
             throw new UnsupportedFaultException("no working C compiler (package gcc): " + e.getMessage());
         }

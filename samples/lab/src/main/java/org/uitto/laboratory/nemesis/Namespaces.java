@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Virtual hosts on one machine: a network namespace with its own address for each node, all on one bridge, where
@@ -62,19 +63,18 @@ public final class Namespaces implements AutoCloseable {
 
     private void create() throws UnsupportedFaultException {
         String bridge = bridge(owner);
-        ExternalCommand.run(List.of("ip", "link", "add", bridge, "type", "bridge"));
-        ExternalCommand.run(List.of("ip", "link", "set", bridge, "up"));
-        ExternalCommand.run(List.of("ip", "addr", "add", clientHost() + "/24", "dev", bridge));
+        ExternalCommand.run("ip", "link", "add", bridge, "type", "bridge");
+        ExternalCommand.run("ip", "link", "set", bridge, "up");
+        ExternalCommand.run("ip", "addr", "add", clientHost() + "/24", "dev", bridge);
         for (String node : nodes) {
             String namespace = namespace(owner, node);
             String link = LINK + id(owner) + "-" + node;
-            ExternalCommand.run(List.of("ip", "netns", "add", namespace));
-            ExternalCommand.run(
-                    List.of("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", namespace));
-            ExternalCommand.run(List.of("ip", "link", "set", link, "master", bridge, "up"));
-            ExternalCommand.run(List.of("ip", "-n", namespace, "addr", "add", hostOf(node) + "/24", "dev", "eth0"));
-            ExternalCommand.run(List.of("ip", "-n", namespace, "link", "set", "lo", "up"));
-            ExternalCommand.run(List.of("ip", "-n", namespace, "link", "set", "eth0", "up"));
+            ExternalCommand.run("ip", "netns", "add", namespace);
+            ExternalCommand.run("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", namespace);
+            ExternalCommand.run("ip", "link", "set", link, "master", bridge, "up");
+            ExternalCommand.run("ip", "-n", namespace, "addr", "add", hostOf(node) + "/24", "dev", "eth0");
+            ExternalCommand.run("ip", "-n", namespace, "link", "set", "lo", "up");
+            ExternalCommand.run("ip", "-n", namespace, "link", "set", "eth0", "up");
             ExternalCommand.run(within(node, "iptables", "-w", "-n", "-L", "INPUT"));
         }
     }
@@ -118,18 +118,7 @@ public final class Namespaces implements AutoCloseable {
     synchronized void cut(Topology.Link link) {
         if (!closed) {
             ExternalCommand.mustRun(within(
-                            link.to(),
-                            "iptables",
-                            "-w",
-                            "-A",
-                            "INPUT",
-                            "-i",
-                            "eth0",
-                            "-s",
-                            hostOf(link.from()),
-                            "-j",
-                            "DROP")
-                    .toArray(String[]::new));
+                    link.to(), "iptables", "-w", "-A", "INPUT", "-i", "eth0", "-s", hostOf(link.from()), "-j", "DROP"));
         }
     }
 
@@ -137,15 +126,14 @@ public final class Namespaces implements AutoCloseable {
     synchronized void degrade(String node, LinkQuality quality) {
         if (!closed) {
             startQueue(node, quality);
-            ExternalCommand.mustRun(within(node, queueRule("-A")).toArray(String[]::new));
+            ExternalCommand.mustRun(within(node, queueRule("-A")));
         }
     }
 
     /** Restores all links. */
     synchronized void heal() {
         if (!closed) {
-            nodes.forEach(node -> ExternalCommand.mustRun(
-                    within(node, "iptables", "-w", "-F", "INPUT").toArray(String[]::new)));
+            nodes.forEach(node -> ExternalCommand.mustRun(within(node, "iptables", "-w", "-F", "INPUT")));
         }
         stopQueues();
     }
@@ -169,7 +157,7 @@ public final class Namespaces implements AutoCloseable {
     }
 
     private void startQueue(String node, LinkQuality quality) {
-        List<String> command = within(
+        String[] command = within(
                 node,
                 queueProgram.orElseThrow().toString(),
                 String.valueOf(quality.delayMillis()),
@@ -194,10 +182,8 @@ public final class Namespaces implements AutoCloseable {
         queues.clear();
     }
 
-    private List<String> within(String node, String... command) {
-        List<String> all = new ArrayList<>(launcher(node));
-        all.addAll(List.of(command));
-        return all;
+    private String[] within(String node, String... command) {
+        return Stream.concat(launcher(node).stream(), Stream.of(command)).toArray(String[]::new);
     }
 
     @Override

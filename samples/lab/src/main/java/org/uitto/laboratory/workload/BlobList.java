@@ -1,9 +1,7 @@
 package org.uitto.laboratory.workload;
 
-import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 import org.uitto.kryo.KryoLimits;
@@ -46,30 +44,20 @@ public final class BlobList implements KryoSerializable {
     }
 
     /** Writes the number of blobs, then the length and bytes of each. */
-    static final class BlobListSerializer extends ImmutableSerializer<BlobList> {
-        private final KryoLimits limits;
-
-        BlobListSerializer(KryoLimits limits) {
-            this.limits = limits;
+    void write(Output output, KryoLimits limits) {
+        limits.writeCount(output, count());
+        for (byte[] bytes : blobs) {
+            limits.writeCount(output, bytes.length);
+            output.writeBytes(bytes);
         }
+    }
 
-        @Override
-        public void write(Kryo kryo, Output output, BlobList state) {
-            limits.writeCount(output, state.count());
-            for (byte[] bytes : state.blobs) {
-                limits.writeCount(output, bytes.length);
-                output.writeBytes(bytes);
-            }
+    static BlobList read(Input input, KryoLimits limits) {
+        int count = limits.readCount(input, 1);
+        BlobList state = NONE;
+        for (int i = 0; i < count; i++) {
+            state = state.with(i, input.readBytes(limits.readLength(input)));
         }
-
-        @Override
-        public BlobList read(Kryo kryo, Input input, Class<? extends BlobList> type) {
-            int count = limits.readCount(input, 1);
-            BlobList state = NONE;
-            for (int i = 0; i < count; i++) {
-                state = state.with(i, input.readBytes(limits.readLength(input)));
-            }
-            return state;
-        }
+        return state;
     }
 }

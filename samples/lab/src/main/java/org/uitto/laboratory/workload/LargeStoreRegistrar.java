@@ -1,7 +1,9 @@
 package org.uitto.laboratory.workload;
 
+import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
+import org.uitto.kryo.internal.builtin.LeafValueSerializer;
 
 /** Registers the Kryo id and serializer of {@link LargeStore}'s state. Named in {@code lab-kryo.conf}. */
 public final class LargeStoreRegistrar implements KryoRegistrar {
@@ -12,6 +14,11 @@ public final class LargeStoreRegistrar implements KryoRegistrar {
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(BlobList.class, BLOB_LIST, new BlobList.BlobListSerializer(registrations.limits()));
+        KryoLimits limits = registrations.limits();
+        registrations.register(
+                BlobList.class,
+                BLOB_LIST,
+                new LeafValueSerializer<BlobList>(
+                        (output, blobs) -> blobs.write(output, limits), input -> BlobList.read(input, limits)));
     }
 }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.Raft;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.tools.commandline.ActorSystems;
 
@@ -25,6 +24,6 @@ public final class PeerNode {
     /** Starts a node in this process, with its data in {@code folder}. */
     public static void start(PeerCluster cluster, int node, Path folder) {
         ActorSystem<Void> system = ActorSystems.start(cluster.nodeSettings(node, folder), Behaviors.empty());
-        SampleActor.LEDGER.start(Raft.get(system), system.settings().config());
+        SampleActor.LEDGER.start(system);
     }
 }

@@ -39,8 +39,8 @@ class FaultToolsTest {
         try (DiskImages disks = new DiskImages(folder)) {
             assume(() -> disks.mount("a", mountPoint));
             Path synced = Files.writeString(mountPoint.resolve("synced"), "there");
-            ExternalCommand.run(List.of("sync", synced.toString()));
-            ExternalCommand.run(List.of("sync", mountPoint.toString()));
+            ExternalCommand.run("sync", synced.toString());
+            ExternalCommand.run("sync", mountPoint.toString());
             Path unsynced = Files.writeString(mountPoint.resolve("unsynced"), "gone");
 
             disks.losePower("a");

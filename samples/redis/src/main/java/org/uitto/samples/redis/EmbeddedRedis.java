@@ -12,6 +12,7 @@ import org.uitto.samples.redis.server.RedisSettings;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.server.ServiceCommand;
+import org.uitto.tools.server.ServiceSettings;
 import org.uitto.tools.server.ServingNode;
 
 /**
@@ -51,7 +52,7 @@ public final class EmbeddedRedis implements AutoCloseable {
      */
     static EmbeddedRedis start(Config settings, String host, int port) {
         Config all = ConfigFactory.parseResources("redis-node.conf")
-                .withFallback(port == 0 ? RedisSettings.withoutOwnAddress(settings) : settings)
+                .withFallback(port == 0 ? new ServiceSettings(settings, "uitto-redis").withoutOwnAddress() : settings)
                 .resolve();
         RedisSettings own = RedisSettings.of(all);
         InetSocketAddress address = new InetSocketAddress(host, port == 0 ? LoopbackPorts.one() : port);
@@ -69,12 +70,7 @@ public final class EmbeddedRedis implements AutoCloseable {
         Config settings = system.settings().config();
         ServingNode.requireKryoIds(settings, "redis");
         RedisSettings own = RedisSettings.of(settings);
-        String node = settings.getString("uitto.node");
-        Contact address = own.addresses().get(node);
-        if (address == null) {
-            throw new SettingsRefused("uitto-redis.addresses has no client address for node " + node
-                    + ". Add one such as " + node + " = \"127.0.0.1:6379\".");
-        }
+        Contact address = new ServiceSettings(settings, "uitto-redis").ownAddress(6379);
         RedisSettings.exposureWarning(settings, address.host())
                 .ifPresent(warning -> system.log().warn("{}", warning));
         RedisNode.start(system, own, new InetSocketAddress(address.host(), address.port()));

@@ -1,13 +1,8 @@
 package org.uitto.samples.redis;
 
-import com.esotericsoftware.kryo.Kryo;
-import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
-import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
+import org.uitto.kryo.internal.builtin.LeafValueSerializer;
 import org.uitto.samples.redis.replica.CommandsExecuted;
 import org.uitto.samples.redis.replica.Request;
 import org.uitto.samples.redis.replica.RequestResult;
@@ -29,25 +24,17 @@ public final class RedisRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
         registrations.register(
-                Keyspace.class, KEYSPACE, serializer((output, keys) -> keys.write(output), Keyspace::read));
+                Keyspace.class,
+                KEYSPACE,
+                new LeafValueSerializer<>((output, keys) -> keys.write(output), Keyspace::read));
         registrations.register(
-                CommandsExecuted.class, COMMANDS_EXECUTED, serializer(CommandsExecuted::write, CommandsExecuted::read));
-        registrations.register(Request.class, REQUEST, serializer(Request::write, Request::read));
+                CommandsExecuted.class,
+                COMMANDS_EXECUTED,
+                new LeafValueSerializer<>(CommandsExecuted::write, CommandsExecuted::read));
+        registrations.register(Request.class, REQUEST, new LeafValueSerializer<>(Request::write, Request::read));
         registrations.register(
-                RequestResult.class, REQUEST_RESULT, serializer(RequestResult::write, RequestResult::read));
-    }
-
-    private static <T> ImmutableSerializer<T> serializer(BiConsumer<Output, T> writer, Function<Input, T> reader) {
-        return new ImmutableSerializer<>() {
-            @Override
-            public void write(Kryo kryo, Output output, T value) {
-                writer.accept(output, value);
-            }
-
-            @Override
-            public T read(Kryo kryo, Input input, Class<? extends T> type) {
-                return reader.apply(input);
-            }
-        };
+                RequestResult.class,
+                REQUEST_RESULT,
+                new LeafValueSerializer<>(RequestResult::write, RequestResult::read));
     }
 }

@@ -81,6 +81,17 @@ public record ServiceSettings(Config settings, String root) {
         return addresses;
     }
 
+    /** Returns this node's client address. If there is none, the refusal suggests {@code standardPort}. */
+    public Contact ownAddress(int standardPort) {
+        String node = settings.getString("uitto.node");
+        Contact address = addresses().get(node);
+        if (address == null) {
+            throw new SettingsRefused(path("addresses") + " has no client address for node " + node
+                    + ". Add one such as " + node + " = \"127.0.0.1:" + standardPort + "\".");
+        }
+        return address;
+    }
+
     /** Returns the settings without this node's address, for a node that listens on another one. */
     public Config withoutOwnAddress() {
         return settings.withoutPath(ConfigUtil.joinPath(root, "addresses", settings.getString("uitto.node")));

@@ -35,11 +35,6 @@ public record WebSettings(
         addresses = Collections.unmodifiableMap(new TreeMap<>(addresses));
     }
 
-    /** Creates settings for read-only pages, with no separate bind host and no additional origins. */
-    public WebSettings(String node, Map<String, WebAddress> addresses) {
-        this(node, addresses, Optional.empty(), List.of(), false);
-    }
-
     /**
      * Reads the settings from {@code config}.
      *

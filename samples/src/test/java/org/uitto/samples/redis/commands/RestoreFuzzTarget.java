@@ -67,7 +67,7 @@ public final class RestoreFuzzTarget implements FuzzTarget {
             ExecutionContext context = newContext();
             restore(context, "k", withFooter(ofRedis));
             Bytes own = ((Reply.Bulk) run(context, "DUMP k")).value();
-            seeds.addAll(List.of(ofRedis, own.slice(0, own.length() - 10).toArray()));
+            seeds.addAll(List.of(ofRedis, own.slice(0, own.length() - 10).shared()));
         }
         return seeds;
     }

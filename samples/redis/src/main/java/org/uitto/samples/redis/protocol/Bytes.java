@@ -69,11 +69,6 @@ public final class Bytes implements StringValue, Comparable<Bytes> {
         return wrap(both);
     }
 
-    /** Returns a mutable copy. */
-    public byte[] toArray() {
-        return array.clone();
-    }
-
     /** Returns the backing array without copying. The caller must not modify it. */
     public byte[] shared() {
         return array;

@@ -1,5 +1,6 @@
 package org.uitto.samples.redis.protocol;
 
+import com.google.common.primitives.Longs;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -30,16 +31,7 @@ public final class Numbers {
                 return false;
             }
         }
-        return length < MAX_DIGITS - 1 || fits(text);
-    }
-
-    private static boolean fits(Bytes text) {
-        try {
-            Long.parseLong(text.toString());
-            return true;
-        } catch (NumberFormatException e) {
-            return false;
-        }
+        return length < MAX_DIGITS - 1 || Longs.tryParse(text.toString()) != null;
     }
 
     /**

@@ -140,11 +140,6 @@ public record RedisSettings(
         return ConfigFactory.parseMap(Map.of(EVENT_LIMIT, bytes)).withFallback(settings);
     }
 
-    /** Removes this node's client address, for a node that listens on a different one. */
-    public static Config withoutOwnAddress(Config settings) {
-        return new ServiceSettings(settings, ROOT).withoutOwnAddress();
-    }
-
     /** Returns the cluster topology that clients see. */
     ClusterView view(Config settings, String own, InetSocketAddress listening) {
         Map<String, Contact> known = new TreeMap<>(addresses);

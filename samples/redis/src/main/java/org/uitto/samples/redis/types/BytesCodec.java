@@ -38,13 +38,6 @@ public final class BytesCodec {
         return all;
     }
 
-    /**
-     * Ends a value with an empty list of named extensions. Later versions can add some, and this version skips them.
-     */
-    public static void end(Output output) {
-        output.writeVarInt(0, true);
-    }
-
     /** Ends a value with named extensions. A version that does not know a name skips it. */
     public static void end(Output output, Map<String, Bytes> extensions) {
         output.writeVarInt(extensions.size(), true);

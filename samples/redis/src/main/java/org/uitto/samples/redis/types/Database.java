@@ -2,6 +2,7 @@ package org.uitto.samples.redis.types;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -139,15 +140,9 @@ public final class Database {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        if (!(other instanceof Database database) || entries.size() != database.entries.size()) {
-            return false;
-        }
-        for (Map.Entry<Bytes, Entry> each : entries) {
-            if (!each.getValue().equals(database.entries.get(each.getKey()))) {
-                return false;
-            }
-        }
-        return true;
+        return other instanceof Database database
+                && entries.size() == database.entries.size()
+                && Iterables.elementsEqual(entries, database.entries);
     }
 
     @Override

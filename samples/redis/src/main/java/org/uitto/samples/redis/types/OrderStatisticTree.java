@@ -1,5 +1,6 @@
 package org.uitto.samples.redis.types;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -182,16 +183,9 @@ public final class OrderStatisticTree<K, V> implements Iterable<Map.Entry<K, V>>
     /** Two trees are equal if they have equal entries in the same order. */
     @Override
     public boolean equals(@Nullable Object other) {
-        if (!(other instanceof OrderStatisticTree<?, ?> tree) || size() != tree.size()) {
-            return false;
-        }
-        Iterator<?> others = tree.iterator();
-        for (Map.Entry<K, V> each : this) {
-            if (!each.equals(others.next())) {
-                return false;
-            }
-        }
-        return true;
+        return other instanceof OrderStatisticTree<?, ?> tree
+                && size() == tree.size()
+                && Iterables.elementsEqual(this, tree);
     }
 
     @Override

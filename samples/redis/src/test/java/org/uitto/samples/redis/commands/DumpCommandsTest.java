@@ -98,7 +98,7 @@ class DumpCommandsTest {
     void rejectsMisorderedAndEmptyCollections() {
         redis.lines("SADD k a b");
         Bytes dump = ((Reply.Bulk) redis.run("DUMP", "k")).value();
-        byte[] content = dump.slice(0, dump.length() - Long.BYTES).toArray();
+        byte[] content = dump.slice(0, dump.length() - Long.BYTES).shared();
         for (int i = 0; i < content.length; i++) {
             content[i] = (byte) (content[i] == 'a' ? 'b' : content[i] == 'b' ? 'a' : content[i]);
         }

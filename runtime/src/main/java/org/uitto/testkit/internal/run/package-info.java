@@ -1,4 +1,4 @@
-/** The runs of the Raft simulation and of the test kit, with their clients and shrinking. */
+/** The runs of the test kit, with their clients and shrinking. */
 @NullMarked
 package org.uitto.testkit.internal.run;
 

@@ -44,6 +44,7 @@ import org.uitto.replicated.internal.proxy.UndeliveredCommands;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.tls.Certificates;
+import org.uitto.tls.internal.operator.OperatorLogins;
 
 /**
  * The admin API of a cluster, usable from any actor system that can reach it; obtained from {@link Raft#operations()}.
@@ -318,6 +319,12 @@ public final class Operations {
      */
     public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {
         return adminClient.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
+    }
+
+    /** Returns this system's logins as an operator. Not for users. */
+    @InternalApi
+    public OperatorLogins logins() {
+        return adminClient.logins();
     }
 
     /** Returns the checks that the split of an entity group needs. Not for users. */

@@ -36,6 +36,8 @@ import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Timer;
+import org.uitto.replicated.internal.events.EventPageSource;
+import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
@@ -244,6 +246,9 @@ class ArchitectureTest {
                     .and(not(resideInAPackage("org.uitto.replicated.internal.machine")))
                     .and(not(belongToAnyOf(
                             NestedBehaviorAdapter.class,
+                            PostCommitSideEffect.class,
+                            EventPageSource.class,
+                            EventReader.class,
                             Timer.class,
                             PostCommitSideEffect.class,
                             BehaviorSerializabilityCheck.class,

@@ -132,6 +132,21 @@ public final class StoredValue {
         writeWithLength(output, bytes);
     }
 
+    /** Returns its schemas, after their length (varint), and its bytes. */
+    public byte[] toBytes() {
+        Output output = new Output(bytes.length + shapes.lengthBytes() + Long.BYTES, -1);
+        writeWithLength(output, shapes.toBytes());
+        output.writeBytes(bytes);
+        return output.toBytes();
+    }
+
+    /** Reads the result of {@link #toBytes}. */
+    public static StoredValue ofBytes(byte[] bytes, KryoCodec codec) {
+        Input input = new Input(bytes);
+        byte[] schemas = input.readBytes(input.readVarInt(true));
+        return ofRemaining(input, new ShapeReader(codec.schemas()).read(schemas, 0, schemas.length));
+    }
+
     private static void writeWithLength(Output output, byte[] bytes) {
         output.writeVarInt(bytes.length, true);
         output.writeBytes(bytes);

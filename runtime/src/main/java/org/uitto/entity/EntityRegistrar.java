@@ -1,5 +1,7 @@
 package org.uitto.entity;
 
+import org.uitto.entity.internal.rebuild.HistoryPosition;
+import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
@@ -67,6 +69,13 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityEvent.Unstashed.class, 541);
         registrations.register(EntityEvent.Remembered.class, 542);
         registrations.register(StartEntity.class, 543);
+        registrations.register(RebuildCommand.ListEntities.class, 551);
+        registrations.register(RebuildCommand.Listing.class, 552);
+        registrations.register(RebuildCommand.Rebuild.class, 553);
+        registrations.register(RebuildCommand.Inspect.class, 554);
+        registrations.register(RebuildCommand.Reply.class, 555);
+        registrations.register(RebuildCommand.Status.class, 556);
+        registrations.register(HistoryPosition.class, 557);
         registrations.register(
                 entityRefClass(),
                 499,

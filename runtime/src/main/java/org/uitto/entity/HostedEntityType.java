@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.ReplicatedActor;
 import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.rebuild.EntityHistory;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.GroupCountStore;
@@ -90,7 +91,8 @@ final class HostedEntityType<Command> {
                         this::onCommitted,
                         onLeadership.andThen(coordinator::onLeadership),
                         handovers,
-                        autoSplitter.usageOf(0)));
+                        autoSplitter.usageOf(0),
+                        new EntityHistory(router, key, layout, 0)));
         running.clear();
         startOthers();
         if (isFirst) {
@@ -209,7 +211,8 @@ final class HostedEntityType<Command> {
                         any -> {},
                         isLeader -> autoSplitter.onLeadership(number, isLeader),
                         handovers,
-                        autoSplitter.usageOf(number)));
+                        autoSplitter.usageOf(number),
+                        new EntityHistory(router, key, layout, number)));
     }
 
     /** Stops hiding a new group that has not got its entities on this node. Returns whether that is due. */

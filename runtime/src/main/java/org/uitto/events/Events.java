@@ -10,6 +10,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.rebuild.RebuiltState;
 import org.uitto.replicated.internal.events.EventPageSource;
 
 /**
@@ -66,6 +67,7 @@ public final class Events {
     static <Event> Source<EventEnvelope<Event>, NotUsed> typed(
             Class<Event> events, Source<EventEnvelope<Object>, NotUsed> stream) {
         return unwrapped(stream)
+                .filter(envelope -> !RebuiltState.isIn(envelope.event()))
                 .map(envelope ->
                         new EventEnvelope<>(envelope.offset(), envelope.timestamp(), events.cast(envelope.event())));
     }
@@ -106,19 +108,28 @@ public final class Events {
         return slices(typeKey, 0, EntityTypeKey.SLICES - 1).endOffset();
     }
 
-    /** Streams the events of one entity. This reads and filters all events of its group. */
+    /** Streams the events of one entity. The first such query on a replica indexes its group; later ones read only the entity's events. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> eventsByEntityId(
             EntityTypeKey<?> typeKey, String entityId, EventOffset after) {
-        int slice = typeKey.sliceOf(entityId);
-        return eventsBySlices(typeKey, slice, slice, after)
-                .filter(envelope -> envelope.event().entityId().equals(entityId));
+        return ofEntity(typeKey, entityId, after, true);
     }
 
     /** Streams the events of one entity that are committed when the stream starts. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> currentEventsByEntityId(
             EntityTypeKey<?> typeKey, String entityId, EventOffset after) {
+        return ofEntity(typeKey, entityId, after, false);
+    }
+
+    private Source<EventEnvelope<EntityEvent>, NotUsed> ofEntity(
+            EntityTypeKey<?> typeKey, String entityId, EventOffset after, boolean isLive) {
         int slice = typeKey.sliceOf(entityId);
-        return currentEventsBySlices(typeKey, slice, slice, after)
+        Events selected = new Events(system, name -> {
+            EventPageSource pages = groups.apply(name);
+            pages.selectEntity(entityId);
+            return pages;
+        });
+        return selected.slices(typeKey, slice, slice)
+                .after(after, isLive)
                 .filter(envelope -> envelope.event().entityId().equals(entityId));
     }
 }

@@ -50,12 +50,13 @@ public abstract class EventSourcedBehavior<Command, Event, State> extends Persis
         return false;
     }
 
-    /** Has no effect: a replica always recovers from its latest snapshot and the events after it. */
+    /** Returns how the entities of this type recover. With other snapshot criteria than the latest, each is rebuilt from its events before its
+     * first command on a leader. Ignored for a single actor, and {@code Recovery.disabled()} has no effect. */
     public Recovery recovery() {
         return Recovery.withSnapshotSelectionCriteria(snapshotSelectionCriteria());
     }
 
-    /** Has no effect, like {@link #recovery()}. */
+    /** Returns the criteria of the default {@link #recovery()}. */
     public SnapshotSelectionCriteria snapshotSelectionCriteria() {
         return SnapshotSelectionCriteria.latest();
     }
@@ -70,12 +71,12 @@ public abstract class EventSourcedBehavior<Command, Event, State> extends Persis
         return Optional.empty();
     }
 
-    /** Has no effect: the state is in the snapshot of the group. */
+    /** Only the plugin's {@code snapshot-is-optional} has an effect: the state is in the snapshot of the group. */
     public String snapshotPluginId() {
         return "";
     }
 
-    /** Has no effect, like {@link #snapshotPluginId()}. */
+    /** Returns additional settings for {@link #snapshotPluginId()}. */
     public Optional<Config> snapshotPluginConfig() {
         return Optional.empty();
     }

@@ -20,8 +20,10 @@ import org.uitto.tools.operations.BalanceCommand;
 import org.uitto.tools.operations.EraseCommand;
 import org.uitto.tools.operations.GroupsCommand;
 import org.uitto.tools.operations.MembersCommand;
+import org.uitto.tools.operations.RebuildCommand;
 import org.uitto.tools.operations.RecoverCommand;
 import org.uitto.tools.operations.RestoreCommand;
+import org.uitto.tools.operations.ShowEntityCommand;
 import org.uitto.tools.operations.SnapshotCommand;
 import org.uitto.tools.operations.SplitCommand;
 import org.uitto.tools.operations.StatusCommand;
@@ -44,6 +46,8 @@ import picocli.CommandLine.Command;
             TransferCommand.class,
             SnapshotCommand.class,
             EraseCommand.class,
+            RebuildCommand.class,
+            ShowEntityCommand.class,
             MembersCommand.class,
             SplitCommand.class,
             BalanceCommand.class,

@@ -37,6 +37,13 @@ import org.uitto.tools.server.LoopbackPorts;
 class ErasurePageTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    static final String REGISTRATIONS = """
+            uitto.kryo.registrations {
+              "org.uitto.samples.ErasurePageTest$Move" = 5001
+              "org.uitto.samples.ErasurePageTest$Address" = 5002
+            }
+            """;
+
     @TempDir
     private Path folder = Path.of("");
 
@@ -73,15 +80,12 @@ class ErasurePageTest {
 
     @Test
     void theApiAndTheCommandLeaveNoDataInAnyFile() throws IOException {
-        Config settings = ConfigFactory.parseString("""
+        Config settings = ConfigFactory.parseString(REGISTRATIONS + """
                 uitto.erasure.delay = 10 ms
                 uitto.entities.groups = 2
                 uitto.journal { segment-size = 1 MiB, reserve = 1 MiB }
-                uitto.kryo.registrations {
-                  "org.uitto.samples.ErasurePageTest$Move" = 5001
-                  "org.uitto.samples.ErasurePageTest$Address" = 5002
-                }
-                """).withFallback(OneNode.settings(folder, LoopbackPorts.one()));
+                """)
+                .withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
             ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
             move(node, "anna", "1 Hidden Lane");
@@ -100,7 +104,7 @@ class ErasurePageTest {
         }
     }
 
-    private static void move(NodeInThisProcess node, String id, String street) {
+    static void move(NodeInThisProcess node, String id, String street) {
         ClusterSharding.get(node.system())
                 .entityRefFor(Customer.KEY, id)
                 .<Address>ask(replyTo -> new Move(street, replyTo), TIMEOUT)
@@ -108,7 +112,7 @@ class ErasurePageTest {
                 .join();
     }
 
-    private static void assertRuns(NodeInThisProcess node, int exitCode, String text, String... command) {
+    static void assertRuns(NodeInThisProcess node, int exitCode, String text, String... command) {
         CommandRun run = CommandRun.of(Stream.concat(
                         Stream.of(command),
                         Stream.of("--timeout", "60", "--config", node.client().toString()))

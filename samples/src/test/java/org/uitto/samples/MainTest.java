@@ -43,6 +43,8 @@ class MainTest {
                 "transfer",
                 "snapshot",
                 "erase",
+                "rebuild",
+                "entity",
                 "members",
                 "members list",
                 "members add",

@@ -83,6 +83,8 @@ class OperateTest {
                         "transfer",
                         "snapshot",
                         "erase",
+                        "rebuild",
+                        "entity",
                         "members",
                         "split",
                         "balance",

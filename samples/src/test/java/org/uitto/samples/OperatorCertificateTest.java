@@ -38,6 +38,9 @@ import org.uitto.backup.Backups.Wanted;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetExtent;
 import org.uitto.backup.internal.source.BackupSource;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityInspection;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
@@ -52,6 +55,7 @@ import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
+import org.uitto.samples.ErasurePageTest.Customer;
 import org.uitto.tls.OperatorKeys;
 import org.uitto.tls.OperatorKeys.Proof;
 import org.uitto.tls.TlsReview;
@@ -212,6 +216,23 @@ class OperatorCertificateTest {
         RecoveryOutcome refused = recover(client);
         assertTrue(refused.reason().contains(NEEDS), refused::toString);
         assertEquals(RecoveryOutcome.Result.DONE, recover(operator).result());
+    }
+
+    @Test
+    void onlyAnOperatorInspectsEntities() {
+        ClusterSharding sharding = ClusterSharding.get(firstNode(ErasurePageTest.REGISTRATIONS));
+        sharding.init(Entity.of(Customer.KEY, context -> new Customer()));
+        joined(sharding.entityRefFor(Customer.KEY, "anna")
+                .<ErasurePageTest.Address>ask(replyTo -> new ErasurePageTest.Move("Mill Road", replyTo), TIMEOUT));
+        EntityInspection ofClient = EntityInspection.of(client("client"), Customer.KEY);
+
+        String denied = assertThrows(CompletionException.class, () -> joined(ofClient.state("anna")))
+                .toString();
+
+        assertTrue(denied.contains(NEEDS), denied);
+        assertEquals(
+                Optional.of("{\"street\":\"Mill Road\"}"),
+                joined(EntityInspection.of(client("operator"), Customer.KEY).state("anna")));
     }
 
     @Test

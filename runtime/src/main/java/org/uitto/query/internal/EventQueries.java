@@ -243,16 +243,23 @@ public final class EventQueries {
         }
         return Source.from(candidates).flatMapMerge(Integer.MAX_VALUE, type -> {
             EntityTypeKey<?> key = type.key();
-            Optional<Integer> slice =
-                    type.idPrefix().map(prefix -> key.sliceOf(persistenceId.substring(prefix.length())));
+            SliceReader reader = type.idPrefix()
+                    .map(prefix -> entityReader(persistenceId.substring(prefix.length()), mode))
+                    .orElseGet(() -> reader(mode, events::eventsBySlices));
             return read(
-                    reader(mode, events::eventsBySlices),
+                    reader,
                     key,
-                    slice.orElse(0),
-                    slice.orElse(LAST_SLICE),
+                    0,
+                    LAST_SLICE,
                     ReplicatedOffset.NONE,
                     event -> event.persistenceId(key).equals(persistenceId));
         });
+    }
+
+    private SliceReader entityReader(String entityId, QueryMode mode) {
+        return (key, minSlice, maxSlice, after) -> mode == QueryMode.LIVE
+                ? events.eventsByEntityId(key, entityId, after)
+                : events.currentEventsByEntityId(key, entityId, after);
     }
 
     /** Returns the time of one event, if it exists. */

@@ -8,6 +8,8 @@ import org.uitto.entity.EntityCommand.Ring;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.internal.rebuild.EntityRecovery;
+import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.NumberedEventSerializer;
 import org.uitto.kryo.ClassShapes;
@@ -32,6 +34,10 @@ enum EntityEnvelopes implements EntityAddressing {
             return batch.entityId();
         } else if (command instanceof EntityCommand.ForgetImport<?> forget) {
             return forget.entityId();
+        } else if (command instanceof RebuildCommand.Rebuild<?> rebuild) {
+            return rebuild.entityId();
+        } else if (command instanceof EntityRecovery.Recover<?> recover) {
+            return recover.entityId();
         }
         return command instanceof Ring<?> fired ? fired.entityId() : null;
     }

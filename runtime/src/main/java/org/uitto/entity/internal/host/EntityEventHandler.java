@@ -11,6 +11,7 @@ import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.entity.EntityEvent.TimersSet;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.internal.rebuild.RebuiltState;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntityRecord;
@@ -30,6 +31,7 @@ final class EntityEventHandler<Command> {
             EntityInstance<?> instance, EntityEvent event, NumberedEvent applied, Object before, Object after) {}
 
     private final EntityTypeKey<Command> key;
+    private final KryoCodec codec;
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
 
@@ -38,6 +40,7 @@ final class EntityEventHandler<Command> {
 
     EntityEventHandler(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active) {
         this.key = key;
+        this.codec = codec;
         this.active = active;
         this.failures = new EntityFailures<>(
                 key,
@@ -89,6 +92,10 @@ final class EntityEventHandler<Command> {
             return without(entities, slice, id, record).withOwnEvent(slice, id).withMailboxAfter(event);
         } else if (DurableMailbox.isChangedBy(event)) {
             return entities.withMailboxAfter(event);
+        } else if (RebuiltState.isIn(event)) {
+            EntityRecord rebuilt = RebuiltState.recordOf((Happened) event, codec);
+            EntityTable others = without(entities, slice, id, record);
+            return rebuilt == null ? others : others.with(slice, id, null, rebuilt);
         }
         EntityTable next = isolated(entities, slice, record, event, isLogged);
         if (!isLogged) {

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.rebuild.EntityHistory;
 import org.uitto.entity.internal.split.GroupUsage;
 import org.uitto.entity.internal.split.Handovers;
 import org.uitto.entity.internal.storage.SliceRange;
@@ -17,6 +18,7 @@ import org.uitto.entity.internal.storage.SliceRange;
  * @param onLeadership receives whether this node leads the group
  * @param handovers shared by this node's groups of the type
  * @param usage receives its size and load; null unless automatic splitting is on
+ * @param history its retained events; null in a test kit
  */
 public record EntityHostParameters(
         @Nullable SliceRange range,
@@ -24,10 +26,11 @@ public record EntityHostParameters(
         Consumer<GroupLayout> onLayout,
         Consumer<Boolean> onLeadership,
         Handovers handovers,
-        @Nullable GroupUsage usage) {
+        @Nullable GroupUsage usage,
+        @Nullable EntityHistory history) {
     /** Creates the parameters of a group that is never split. */
     public EntityHostParameters(@Nullable SliceRange range, int groups, Consumer<GroupLayout> onLayout) {
-        this(range, groups, onLayout, isLeader -> {}, new Handovers(), null);
+        this(range, groups, onLayout, isLeader -> {}, new Handovers(), null, null);
     }
 
     /** Returns the parameters for all entities of a type in one group. */

@@ -19,6 +19,9 @@ import org.uitto.entity.EntityEvent.Deleted;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.StartEntity;
+import org.uitto.entity.internal.rebuild.EntityRecovery;
+import org.uitto.entity.internal.rebuild.RebuildCommand;
+import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -30,6 +33,7 @@ import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.machine.Barriers;
@@ -63,6 +67,10 @@ final class EntityStateMachine<Command>
     private final SplitHandler splits;
     private final ActiveEntityCache<Command> active;
 
+    // Null in a test kit, which retains no events.
+    private final @Nullable RebuildHandler<Command> rebuilds;
+    private final @Nullable EntityRecovery<Command> recovery;
+
     // Null unless this node leads.
     private @Nullable Mailboxes<EntityCommand<Command>> mailboxes;
     private @Nullable ActivationHandler<Command> leader;
@@ -80,7 +88,12 @@ final class EntityStateMachine<Command>
         MutableStateCopier guard = MutableStateCopier.ofEntities(codec);
         guard.reportTo(context.changes());
         this.active = new ActiveEntityCache<>(
-                context.system(), key, definition.behaviors, codec, guard, definition.maxActiveCount);
+                context.system(),
+                key,
+                definition.behaviors.andThen(this::observed),
+                codec,
+                guard,
+                definition.maxActiveCount);
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
         this.events = new EntityEventHandler<>(key, codec, active);
         this.groupCount = new GroupCount(setup, effects);
@@ -89,6 +102,10 @@ final class EntityStateMachine<Command>
         this.timers = new EntityTimers<>(key, invoker::startForTimer, effects, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects);
         this.splits = new SplitHandler(key, effects, context::hasThirdVersion);
+        this.rebuilds = setup.history() == null
+                ? null
+                : new RebuildHandler<>(key, definition::passiveBehavior, context, effects, setup.history());
+        this.recovery = rebuilds == null ? null : new EntityRecovery<>(rebuilds);
     }
 
     @Override
@@ -116,9 +133,7 @@ final class EntityStateMachine<Command>
                     + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
         }
         // The next command may start an activation, which must not act on an uncommitted deletion or import.
-        boolean replacesState = !(command instanceof ShardingEnvelope
-                        || command instanceof Ring
-                        || command instanceof ActivationCommand)
+        boolean replacesState = activatedBy(command) == null
                 && !Inside.events(effect).isEmpty()
                 && addressing().addresseeOf(command) != null;
         return replacesState && !Barriers.isIn(effect) ? Barriers.add(effect, after -> {}) : effect;
@@ -174,6 +189,11 @@ final class EntityStateMachine<Command>
             return importer.onForget(forget);
         } else if (command instanceof SplitCommand<Command> split) {
             return splits.handle(entities, split);
+        } else if (command instanceof RebuildCommand<Command> rebuild) {
+            return Objects.requireNonNull(rebuilds, "A test kit retains no events")
+                    .handle(entities, rebuild);
+        } else if (command instanceof EntityRecovery.Recover<Command> recover) {
+            return Objects.requireNonNull(recovery).handle(entities, recover);
         }
         splits.requireUnsplit(entities);
         ListIds<Command> list = (ListIds<Command>) command;
@@ -192,7 +212,42 @@ final class EntityStateMachine<Command>
 
     @Override
     public EntityTable speculate(EntityTable entities, EntityEvent event) {
-        return events.speculate(entities, event);
+        EntityTable after = events.speculate(entities, event);
+        if (rebuilds != null) {
+            rebuilds.onProposed(event, after);
+        }
+        return after;
+    }
+
+    @Override
+    public boolean isRepair(Object command) {
+        return RebuildHandler.needs(command) || command instanceof EntityRecovery.Recover;
+    }
+
+    @Override
+    public boolean isAllowedInDispute(EntityTable entities, Object command) {
+        String id = activatedBy(command);
+        return isRepair(command) || (id != null && recovery != null && recovery.ignoresStoredState(entities, id));
+    }
+
+    @Override
+    public @Nullable EntityCommand<Command> prerequisite(EntityTable entities, EntityCommand<Command> command) {
+        String id = activatedBy(command);
+        return id != null && recovery != null && recovery.isDue(entities, id) ? new EntityRecovery.Recover<>(id) : null;
+    }
+
+    /** Returns the entity whose behavior handles {@code command}, if there is one. */
+    private @Nullable String activatedBy(Object command) {
+        return command instanceof ShardingEnvelope || command instanceof Ring || command instanceof ActivationCommand
+                ? addressing().addresseeOf(command)
+                : null;
+    }
+
+    private ReplicatedBehavior<Command, ?, ?> observed(ReplicatedBehavior<Command, ?, ?> behavior) {
+        if (recovery != null) {
+            recovery.observe(behavior);
+        }
+        return behavior;
     }
 
     @Override
@@ -242,6 +297,10 @@ final class EntityStateMachine<Command>
 
     @Override
     public void signal(EntityTable entities, ReplicaSignal signal) {
+        if (rebuilds != null && recovery != null) {
+            rebuilds.onSignal(signal);
+            recovery.repairIfDisputed(entities);
+        }
         if (signal instanceof ReplicaSignal.LeadershipGained gained) {
             var activations =
                     new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
@@ -286,6 +345,9 @@ final class EntityStateMachine<Command>
         leader = next;
         invoker.onLeadership(next);
         timers.onLeadershipChanged();
+        if (recovery != null) {
+            recovery.onLeadership(mailboxes);
+        }
         setup.onLeadership().accept(next != null);
     }
 

@@ -19,6 +19,7 @@ import org.uitto.entity.GroupLayout;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
+import org.uitto.replicated.internal.events.EventPageSource;
 
 /** The access of entity types to the replicated actors of one node or client.  Thread-safe. */
 public class EntityNode {
@@ -84,6 +85,10 @@ public class EntityNode {
 
     public CompletionStage<ReadToken> token(String group, Duration timeout) {
         return raft.get().token(group, timeout);
+    }
+
+    public EventPageSource eventPages(String group) {
+        return raft.get().eventPages(group);
     }
 
     public void start(ReplicatedActor<?> actor) {

@@ -76,6 +76,12 @@ public final class FailedEntityRecord extends EntityRecord {
         return pending;
     }
 
+    /** Returns the sequence number of the last event, including the pending ones. */
+    public long lastSequenceNr() {
+        var last = pending.findLast(event -> event instanceof Happened);
+        return last.isEmpty() ? sequenceNr() : ((Happened) last.get()).sequenceNr();
+    }
+
     public Failure failure() {
         return failure;
     }

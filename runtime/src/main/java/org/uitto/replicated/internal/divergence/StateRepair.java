@@ -23,7 +23,8 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
  */
 public final class StateRepair implements StateComparisonMessage.RepairHandler {
     private static final String CAUSE =
-            " The most likely cause is a non-deterministic event handler: it must depend only on the state"
+            " If an event handler was changed, the replicas have applied it from different snapshots: run \"uitto rebuild\" for an entity type; see docs/guide/rebuild.md."
+                    + " Otherwise the most likely cause is a non-deterministic event handler: it must depend only on the state"
                     + " and the event, not on clocks, random numbers, fields or hash order. ReplicatedTestKit detects"
                     + " this: see docs/guide/testing.md.";
 
@@ -179,7 +180,8 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
                             + waitSeconds + " s, and the replica serves no reads until then." + CAUSE;
         } else {
             message +=
-                    "The replica is copying the state of the majority, and serves no reads until then; no action is needed.";
+                    "The replica is copying the state of the majority, and serves no reads until then; no action is needed"
+                            + " unless an event handler was changed: then run \"uitto rebuild\", because the majority may be wrong too.";
         }
         error = Optional.of(message);
         context.getLog().error("{} on node {}: {}", check.group(), self, message);

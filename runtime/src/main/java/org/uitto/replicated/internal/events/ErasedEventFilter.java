@@ -21,6 +21,15 @@ public record ErasedEventFilter(Erasures erasures, EntityReader entities) {
     public interface EntityReader {
         /** Returns the entity of the event at the position of {@code events}, if it has one, and advances past the event. */
         Optional<String> entityOf(Input events, ClassShapes schemas, ValueCodec codec);
+
+        /** Returns the entity of the command whose events are the bytes up to {@code end}, if it has one. */
+        default Optional<String> entityOfCommand(Input events, int end, ClassShapes schemas, ValueCodec codec) {
+            Optional<String> entity = Optional.empty();
+            while (entity.isEmpty() && events.position() < end) {
+                entity = entityOf(events, schemas, codec);
+            }
+            return entity;
+        }
     }
 
     /** Returns {@code page} without erased events. */
@@ -37,12 +46,9 @@ public record ErasedEventFilter(Erasures erasures, EntityReader entities) {
     }
 
     private boolean isErased(long index, Input events, int end, ClassShapes schemas, ValueCodec codec) {
-        while (index < erasures.lastIndex() && events.position() < end) {
-            Optional<String> entity = entities.entityOf(events, schemas, codec);
-            if (entity.isPresent()) {
-                return index < erasures.indexOf(entity.get());
-            }
-        }
-        return false;
+        return index < erasures.lastIndex()
+                && entities.entityOfCommand(events, end, schemas, codec)
+                        .filter(entity -> index < erasures.indexOf(entity))
+                        .isPresent();
     }
 }

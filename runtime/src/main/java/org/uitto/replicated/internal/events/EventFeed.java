@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -28,6 +29,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Entries;
@@ -53,10 +55,11 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
             ActorRef<RaftInput> raft,
             EventRetention retention,
             LongSupplier clock,
-            Supplier<EventPageSenderInfo> origin) {
+            Supplier<EventPageSenderInfo> origin,
+            ErasedEventFilter.EntityReader entities) {
         /** Creates the setup for a replica that does not know its lineage. */
         FeedSetup(ActorRef<RaftInput> raft, EventRetention retention, LongSupplier clock) {
-            this(raft, retention, clock, () -> EventPageSenderInfo.UNKNOWN);
+            this(raft, retention, clock, () -> EventPageSenderInfo.UNKNOWN, ErasedEventFilter.NONE.entities());
         }
     }
 
@@ -75,6 +78,12 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     /** A reader's request. */
     public record ReadRequest(GetEvents request) implements Input {}
+
+    /** A request for the events of one entity. */
+    public record EntityReadRequest(GetEntityEvents request) implements Input {}
+
+    /** The reply of the {@link EntityEventIndex} to a reader. */
+    record Filtered(GetEvents request, EventPage page) implements Input {}
 
     /** Completes {@code done} when all events up to {@code index} are retained, so that the log can be compacted. */
     public record AwaitRetained(long index, CompletableFuture<Void> done) implements Input {}
@@ -100,6 +109,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     private final ActorRef<Entries> entries;
     private final HistoryPurge purge;
     private Optional<EventHistory> history = Optional.empty();
+    private Optional<ActorRef<EntityEventIndex.Input>> entityIndex = Optional.empty();
 
     /** The callbacks of pending log reads. Raft replies in order. */
     private final Queue<Consumer<Entries>> pendingReads = new ArrayDeque<>();
@@ -141,6 +151,11 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         return newReceiveBuilder()
                 .onMessage(Applied.class, this::onApplied)
                 .onMessage(ReadRequest.class, message -> onRequest(message.request()))
+                .onMessage(EntityReadRequest.class, this::onEntityRequest)
+                .onMessage(Filtered.class, filtered -> {
+                    reply(filtered.request(), filtered.page());
+                    return this;
+                })
                 .onMessage(LogEntries.class, this::onLog)
                 .onMessage(AwaitRetained.class, this::onAwaitRetained)
                 .onMessage(HistoryTask.class, message -> {
@@ -149,10 +164,26 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 })
                 .onMessage(PurgeRequest.class, request -> {
                     purge.handle(request, openHistory(), applied.lastIndex());
+                    if (request instanceof HistoryPurge.SetFilter) {
+                        entityIndex.ifPresent(index -> index.tell(new EntityEventIndex.Clear()));
+                    }
                     return this;
                 })
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .build();
+    }
+
+    private Behavior<Input> onEntityRequest(EntityReadRequest message) {
+        if (entityIndex.isEmpty()) {
+            entityIndex = Optional.of(getContext()
+                    .spawn(
+                            EntityEventIndex.create(getContext().getSelf(), setup, pageBytes),
+                            "index",
+                            DispatcherSelector.blocking()));
+            getContext().watchWith(entityIndex.get(), new HistoryTask(() -> entityIndex = Optional.empty()));
+        }
+        entityIndex.get().tell(new EntityEventIndex.Read(message.request()));
+        return this;
     }
 
     private Behavior<Input> onApplied(Applied update) {

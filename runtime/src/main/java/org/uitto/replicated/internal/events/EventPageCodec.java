@@ -12,6 +12,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
 import org.uitto.replicated.internal.session.CommandEntry;
 
 /**
@@ -166,6 +167,16 @@ final class EventPageCodec {
         PageBuilder part = new PageBuilder(Math.max(firstIndex, page.firstIndex()), codec, maxBytes);
         read(page, codec, part::copy);
         return part.buildUpToEndOf(page);
+    }
+
+    /** Returns a page with as many of {@code commands} as fit, and with the whole range of {@code empty} if all do. */
+    static EventPage filled(EventPage empty, List<StoredCommand> commands, ValueCodec codec, int maxBytes) {
+        PageBuilder page = new PageBuilder(empty.firstIndex(), codec, maxBytes);
+        for (StoredCommand command : commands) {
+            Input events = new Input(command.events().toArrayUnsafe());
+            page.copy(command.index(), command.timeMillis(), events, events.limit(), command.schemas());
+        }
+        return page.buildUpToEndOf(empty);
     }
 
     /** Selects commands. */

@@ -37,4 +37,10 @@ public interface EventPageSource {
 
     /** Makes a read fail, instead of skipping events, while a replica that may have them does not reply. Call it before the first page. */
     default void requireAllReplies() {}
+
+    /** Lets the pages omit the events of other entities than {@code entityId}. Call it before the first page. */
+    default void selectEntity(String entityId) {}
+
+    /** Declares that only committed indexes are read, so that a replica without them is skipped. Call it before the first page. */
+    default void expectCommitted() {}
 }

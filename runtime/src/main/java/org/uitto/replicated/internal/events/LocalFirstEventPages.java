@@ -21,13 +21,16 @@ import org.apache.pekko.pattern.Patterns;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.platform.Platform;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 
@@ -71,6 +74,12 @@ public final class LocalFirstEventPages implements EventPageSource {
     private volatile boolean isAtEnd;
 
     private volatile boolean requiresAllReplies;
+    private volatile boolean expectsCommitted;
+
+    private volatile Optional<String> entityId = Optional.empty();
+
+    /** Whether remote replicas understand {@link GetEntityEvents}; empty until one has reported the group's version. */
+    private volatile Optional<Boolean> hasFourthVersion = Optional.empty();
 
     /** Creates a reader. */
     public LocalFirstEventPages(PagesSetup setup) {
@@ -116,6 +125,16 @@ public final class LocalFirstEventPages implements EventPageSource {
         requiresAllReplies = true;
     }
 
+    @Override
+    public void selectEntity(String id) {
+        entityId = Optional.of(id);
+    }
+
+    @Override
+    public void expectCommitted() {
+        expectsCommitted = true;
+    }
+
     /** Queries the replicas one after the other. */
     private final class Round {
         private final long index;
@@ -159,8 +178,8 @@ public final class LocalFirstEventPages implements EventPageSource {
                             preferred = Optional.of(crossCheck.get().contact());
                             isAtEnd = false;
                             return new Round(index, deadline).next();
-                        } else if (page.lastIndex() < index && oldest.isPresent()) {
-                            // Others have compacted their logs beyond this index, so it lags or is still starting.
+                        } else if (page.lastIndex() < index && (expectsCommitted || oldest.isPresent())) {
+                            // Others have committed or even compacted this index, so it lags or is still starting.
                             if (requiresAllReplies) {
                                 missingReplies.add(contact);
                             }
@@ -266,18 +285,37 @@ public final class LocalFirstEventPages implements EventPageSource {
         if (own.isPresent() && setup.ownContact().equals(Optional.of(contact))) {
             return AskPattern.<ReplicaInput, Object>ask(
                             own.get(),
-                            response -> new GetEvents(index, response.narrow(), true),
+                            response -> request(index, response.narrow(), true),
                             REQUEST_TIMEOUT,
                             setup.system().scheduler())
                     // Otherwise each page would get a new thread on machines with two cores or fewer.
                     .thenApplyAsync(EventPageWithSender::of, setup.system().executionContext());
         }
+        ActorSelection replica = setup.replicas().apply(contact);
+        if (entityId.isPresent() && hasFourthVersion.isEmpty()) {
+            return PatientAsk.<ReplicaStatus>ask(
+                            setup.system(),
+                            replica,
+                            response -> new ReplicaInput.GetReplicaStatus(response, false),
+                            REQUEST_TIMEOUT)
+                    .thenCompose(status -> {
+                        hasFourthVersion =
+                                Optional.of(status.group().configuration().version() >= ProtocolVersion.FOURTH);
+                        return ask(contact, index);
+                    });
+        }
         return PatientAsk.<Object>ask(
                         setup.system(),
-                        setup.replicas().apply(contact),
-                        response -> new GetEvents(index, response.narrow(), true),
+                        replica,
+                        response -> request(index, response.narrow(), hasFourthVersion.orElse(false)),
                         REQUEST_TIMEOUT)
                 .thenApply(EventPageWithSender::of);
+    }
+
+    private ReplicaInput request(long index, ActorRef<EventPage> replyTo, boolean canFilter) {
+        return entityId.filter(id -> canFilter)
+                .<ReplicaInput>map(id -> new GetEntityEvents(index, id, replyTo))
+                .orElseGet(() -> new GetEvents(index, replyTo, true));
     }
 
     @Override

@@ -151,5 +151,20 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         public EntityAddressing addressing() {
             return machine.addressing();
         }
+
+        @Override
+        public boolean isRepair(Object command) {
+            return machine.isRepair(command);
+        }
+
+        @Override
+        public boolean isAllowedInDispute(State state, Object command) {
+            return machine.isAllowedInDispute(state, command);
+        }
+
+        @Override
+        public @Nullable Command prerequisite(State state, Command command) {
+            return machine.prerequisite(state, command);
+        }
     }
 }

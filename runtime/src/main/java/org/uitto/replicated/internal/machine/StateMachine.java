@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.machine;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
@@ -47,6 +48,21 @@ public interface StateMachine<Command, Event, State> {
 
     /** Returns the means to compare {@code state} between replicas; empty if it is known to depend on this node's code. */
     Optional<Checksum> checksum(State state);
+
+    /** Returns whether a command or a read serves to end a dispute, in which the replicas' states differ and none has a majority. */
+    default boolean isRepair(Object command) {
+        return false;
+    }
+
+    /** Returns whether the leader handles {@code command} during a dispute. Called only then. */
+    default boolean isAllowedInDispute(State state, Object command) {
+        return false;
+    }
+
+    /** Returns a command for the same entity that the leader must handle before {@code command}, if there is one. Needs protocol version 4. */
+    default @Nullable Command prerequisite(State state, Command command) {
+        return null;
+    }
 
     Lifecycle<Command, State> lifecycle();
 

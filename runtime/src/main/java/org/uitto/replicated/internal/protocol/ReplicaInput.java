@@ -286,6 +286,21 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
         }
     }
 
+    /** Like {@link GetEvents} with its origin, but the page omits the events of other entities. Needs protocol version 4. */
+    record GetEntityEvents(long firstIndex, String entityId, ActorRef<EventPage> replyTo) implements ReplicaInput {
+        /** Throws an {@link IllegalArgumentException} if the index is invalid. */
+        public GetEntityEvents {
+            if (firstIndex < 1) {
+                throw new IllegalArgumentException(
+                        "Cannot read events from log index " + firstIndex + ": the first index is 1");
+            }
+        }
+
+        public GetEvents unfiltered() {
+            return new GetEvents(firstIndex, replyTo, true);
+        }
+    }
+
     /**
      * Requests how far this replica is with an erasure.
      *

@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.events.HistoryPurge;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.state.CommittedState;
@@ -68,7 +69,7 @@ final class EventEndpoint {
         ActorRef<EventFeed.Input> open = feed;
         if (open == null) {
             open = context.spawn(
-                    EventFeed.create(new FeedSetup(raft, retention, clock, lineage::origin)),
+                    EventFeed.create(new FeedSetup(raft, retention, clock, lineage::origin, applied::entityOf)),
                     "events",
                     DispatcherSelector.sameAsParent());
             context.watch(open); // If the feed fails, the replica restarts with it.
@@ -80,6 +81,10 @@ final class EventEndpoint {
 
     void request(GetEvents request) {
         feed().tell(new EventFeed.ReadRequest(request));
+    }
+
+    void request(GetEntityEvents request) {
+        feed().tell(new EventFeed.EntityReadRequest(request));
     }
 
     /**

@@ -194,7 +194,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     }
 
     private void handleQueued() {
-        if (!holdsTimers()) {
+        if (!holdsCommands()) {
             leadership.handleQueued();
         }
     }

@@ -113,6 +113,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 .onMessage(GetReadIndex.class, handling(request -> replica.leader.sendLeaderInfo(request.proxy())))
                 .onMessage(GetLeader.class, handling(replica.leader::onLeaderQuery))
                 .onMessage(GetEvents.class, handling(replica.events::request))
+                .onMessage(ReplicaInput.GetEntityEvents.class, handling(replica.events::request))
                 .onMessage(ReplicaInput.GetErasure.class, handling(replica.events::request))
                 .onMessage(GetReplicaStatus.class, handling(replica.statuses::handle))
                 .onMessage(GetStateError.class, handling(replica.statuses::replyWithStateError))

@@ -117,7 +117,14 @@ final class ReplicaContext<Command, Event, State> {
                 limits);
         this.leader = new KnownLeader(setup, replies, limits);
         this.reads = new WaitingReads<>(
-                applied, machine::read, codec, setup.settings(), limits, setup.clock(), overloaded, repair::dispute);
+                applied,
+                machine::read,
+                codec,
+                setup.settings(),
+                limits,
+                setup.clock(),
+                overloaded,
+                command -> machine.isRepair(command) ? Optional.empty() : repair.dispute());
         ActorRef<ReplicaInput> replica = actor.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));
         memory.start();

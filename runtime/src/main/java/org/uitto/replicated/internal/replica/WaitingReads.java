@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
@@ -49,7 +49,7 @@ final class WaitingReads<Command, Event, State> {
     private final ReplicaSettings settings;
     private final EventAndReplySizeLimits limits;
     private final LongSupplier clock;
-    private final Supplier<Optional<String>> dispute;
+    private final Function<Object, Optional<String>> dispute;
     private final ReplyBatcher replies;
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(Comparator.comparingLong(read -> read.batch().minIndex()));
@@ -58,7 +58,7 @@ final class WaitingReads<Command, Event, State> {
     /**
      * @param clock milliseconds since the epoch
      * @param overloaded runs for each read that is rejected as overload
-     * @param dispute why the state must not be read, if there is a reason
+     * @param dispute why a command must not read the state, if there is a reason
      */
     WaitingReads(
             CommittedState<Event, State> applied,
@@ -68,7 +68,7 @@ final class WaitingReads<Command, Event, State> {
             EventAndReplySizeLimits limits,
             LongSupplier clock,
             Runnable overloaded,
-            Supplier<Optional<String>> dispute) {
+            Function<Object, Optional<String>> dispute) {
         this.applied = applied;
         this.commandHandler = commandHandler;
         this.codec = codec;
@@ -141,11 +141,7 @@ final class WaitingReads<Command, Event, State> {
     }
 
     private void run(ReadBatch batch) {
-        Optional<String> reason = dispute.get();
-        if (reason.isPresent()) {
-            refuse(batch, Failure.REJECTED, reason.get());
-            return;
-        }
+
         long number = batch.firstNumber();
         if (batch.payload() instanceof LocalCommands local) {
             for (Object command : local.commands()) {
@@ -177,6 +173,10 @@ final class WaitingReads<Command, Event, State> {
 
     @SuppressWarnings("unchecked")
     private CommandResult serve(ReadBatch batch, long number, Object command) {
+        Optional<String> reason = dispute.apply(command);
+        if (reason.isPresent()) {
+            return rejected(batch, number, reason.get());
+        }
         try {
             Effect<Event, State> effect = commandHandler.apply(applied.state(), (Command) command);
             if (!Inside.events(effect).isEmpty()) {

@@ -74,6 +74,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int MEMBERSHIP_OUTCOME = 146;
     private static final int COMPARISON = 162;
     private static final int GET_EVENTS = 163;
+    private static final int GET_ENTITY_EVENTS = 550;
     private static final int EVENT_PAGE = 164;
     private static final int SOURCED_PAGE = 169;
     private static final int GET_ERASURE = 492;
@@ -229,6 +230,16 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                     PaddedNumber first = PaddedNumber.read(input);
                     return new GetEvents(first.value(), refs.readRef(input), first.flag());
                 });
+        messages.add(
+                ReplicaInput.GetEntityEvents.class,
+                GET_ENTITY_EVENTS,
+                (output, query) -> {
+                    output.writeVarLong(query.firstIndex(), true);
+                    output.writeString(query.entityId());
+                    refs.writeRef(output, query.replyTo());
+                },
+                input -> LogLayout.valid(() -> new ReplicaInput.GetEntityEvents(
+                        input.readVarLong(true), LogLayout.text(input), refs.readRef(input))));
         messages.add(
                 EventPageWithSender.class,
                 SOURCED_PAGE,

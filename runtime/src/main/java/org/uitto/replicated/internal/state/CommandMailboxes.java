@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRefFactory;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -34,6 +35,16 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
     private final class Mailbox {
         final Deque<QueuedCommand<Command, Event, State>> commands = new ArrayDeque<>(1);
         int holdCount;
+
+        @Nullable
+        QueuedCommand<Command, Event, State> first(Predicate<Command> isAllowed) {
+            for (QueuedCommand<Command, Event, State> queued : commands) {
+                if (isAllowed.test(queued.command)) {
+                    return queued;
+                }
+            }
+            return null;
+        }
     }
 
     private final long term;
@@ -150,14 +161,15 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
         return queued != null;
     }
 
-    /** Removes and returns the next command whose turn has come; null if there is none. */
+    /** Removes and returns the next allowed command whose turn has come; null if there is none. */
     @Nullable
-    QueuedCommand<Command, Event, State> poll() {
+    QueuedCommand<Command, Event, State> poll(Predicate<Command> isAllowed) {
         for (Iterator<@Nullable String> turns = ready.iterator(); turns.hasNext(); ) {
             Mailbox mailbox = Objects.requireNonNull(byEntity.get(turns.next()));
-            if (!mailbox.commands.isEmpty()) {
+            QueuedCommand<Command, Event, State> next = mailbox.first(isAllowed);
+            if (next != null) {
                 turns.remove();
-                QueuedCommand<Command, Event, State> next = mailbox.commands.remove();
+                mailbox.commands.remove(next);
                 update(next.entityId, mailbox);
                 bySession.computeIfPresent(next.session, (session, commands) -> {
                     sessionCommandCount--;

@@ -287,7 +287,9 @@ public final class LeaderTermState<Command, Event, State> {
     public void handleQueued() {
         advanceTime();
         while (!isFull()) {
-            QueuedCommand<Command, Event, State> next = mailboxes.poll();
+            QueuedCommand<Command, Event, State> next = setup.dispute().get().isEmpty()
+                    ? mailboxes.poll(any -> true)
+                    : mailboxes.poll(command -> machine.isAllowedInDispute(speculative, command));
             if (next == null) {
                 return;
             } else if (next.isGivenUp()) {
@@ -342,7 +344,9 @@ public final class LeaderTermState<Command, Event, State> {
             return true; // Later commands wait until the proxy has retried it or given it up.
         } else if (!mustWait && command instanceof CodecException unreadable) {
             reject(session, origin, null, Rejection.of(String.valueOf(unreadable.getMessage())));
-        } else if (!mustWait && setup.dispute().get().isPresent()) {
+        } else if (!mustWait
+                && setup.dispute().get().isPresent()
+                && !machine.isAllowedInDispute(speculative, command)) {
             reject(session, origin, entityId, Rejection.of(setup.dispute().get().orElseThrow()));
         } else if (mustWait || !dispatch(session, new QueuedCommand<>(session, origin, (Command) command, entityId))) {
             origin.handling().ended("deferred");
@@ -385,6 +389,12 @@ public final class LeaderTermState<Command, Event, State> {
         CommandOrigin origin = queued.origin;
         Command command = queued.command;
         String entityId = queued.entityId;
+        Command prerequisite = machine.prerequisite(speculative, command);
+        if (prerequisite != null) {
+            mailboxes.enqueue(queued, true);
+            mailboxes.addFirst(prerequisite);
+            return true;
+        }
         Rejection rejection;
         try {
             Effect<Event, State> effect = machine.handle(speculative, command);

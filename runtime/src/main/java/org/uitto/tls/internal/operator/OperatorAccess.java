@@ -1,9 +1,13 @@
 package org.uitto.tls.internal.operator;
 
+import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -18,7 +22,10 @@ public final class OperatorAccess implements Extension {
 
     private static final Id ID = new Id();
 
+    private static final long TOKEN_LIFE_NANOS = Duration.ofMinutes(2).toNanos();
+
     private final boolean isRequired;
+    private final Map<String, Long> issuedAtNanos = new ConcurrentHashMap<>();
     private final HandshakeFailureLog refusals = new HandshakeFailureLog();
 
     /** Weak, since a request for a group that this node does not host never reaches a check. */
@@ -38,6 +45,24 @@ public final class OperatorAccess implements Extension {
         return isRequired;
     }
 
+    /** Returns a new token for an authenticated operator. */
+    String issueToken() {
+        String token = UUID.randomUUID().toString(); // From SecureRandom.
+        issuedAtNanos.values().removeIf(OperatorAccess::isExpired);
+        issuedAtNanos.put(token, System.nanoTime());
+        return token;
+    }
+
+    /** Returns whether a request that carries {@code token} may be executed. */
+    public boolean accepts(String token) {
+        Long issued = token == null ? null : issuedAtNanos.get(token);
+        return !isRequired || (issued != null && !isExpired(issued));
+    }
+
+    private static boolean isExpired(long issuedNanos) {
+        return System.nanoTime() - issuedNanos > TOKEN_LIFE_NANOS;
+    }
+
     /** Lets {@code request} pass one call of {@link #refusal}. */
     void admit(Object request) {
         admitted.add(request);
@@ -53,8 +78,10 @@ public final class OperatorAccess implements Extension {
 
     /** Logs a refusal, and returns the text for the client. */
     String refuse(String cause) {
-        String text = "Backups, membership changes, upgrades and recovery need an operator's certificate, and " + cause
-                + ". Use the key store that \"config/make-certificates tls operator\" creates; see docs/operate/security.md";
+        String text =
+                "Backups, membership changes, upgrades, recovery and the inspection of entities need an operator's certificate, and "
+                        + cause
+                        + ". Use the key store that \"config/make-certificates tls operator\" creates; see docs/operate/security.md";
         refusals.log("Permission denied", text);
         return text;
     }

@@ -1,10 +1,6 @@
 package org.uitto.tls.internal.operator;
 
 import java.security.GeneralSecurityException;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.UUID;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.Behavior;
@@ -29,11 +25,8 @@ public final class OperatorGateway extends AbstractBehavior<OperatorMessage> {
     /** The actor's name on each node. */
     public static final String NAME = "uitto-operators";
 
-    private static final long TOKEN_LIFE_NANOS = Duration.ofMinutes(2).toNanos();
-
     private final OperatorAccess access;
     private final OperatorKeys keys;
-    private final Map<String, Long> issuedAtNanos = new HashMap<>();
 
     private OperatorGateway(ActorContext<OperatorMessage> context) {
         super(context);
@@ -65,9 +58,7 @@ public final class OperatorGateway extends AbstractBehavior<OperatorMessage> {
         String text = loginText(node, getContext().getSelf().path().uid(), client.hasLocalScope() ? node : client);
         try {
             String operator = keys.verify(text, login.proof());
-            String token = UUID.randomUUID().toString(); // From SecureRandom.
-            issuedAtNanos.values().removeIf(OperatorGateway::isExpired);
-            issuedAtNanos.put(token, System.nanoTime());
+            String token = access.issueToken();
             getContext().getLog().debug("Operator {} logged in from {}", operator, client);
             login.replyTo().tell(new LoginReply(token, ""));
         } catch (GeneralSecurityException e) {
@@ -77,8 +68,7 @@ public final class OperatorGateway extends AbstractBehavior<OperatorMessage> {
     }
 
     private Behavior<OperatorMessage> onAuthorized(Authorized authorized) {
-        Long issued = issuedAtNanos.get(authorized.token());
-        if (issued == null || isExpired(issued)) {
+        if (!access.accepts(authorized.token())) {
             access.refuse("the login is unknown or has expired");
         } else {
             access.admit(authorized.request());
@@ -87,9 +77,5 @@ public final class OperatorGateway extends AbstractBehavior<OperatorMessage> {
                     .tell(authorized.request(), ActorRef.noSender());
         }
         return this;
-    }
-
-    private static boolean isExpired(long issuedNanos) {
-        return System.nanoTime() - issuedNanos > TOKEN_LIFE_NANOS;
     }
 }

@@ -72,7 +72,8 @@ public final class OperatorLogins {
                                 request -> new Authorized(token.get(), target.toStringWithoutAddress(), request)));
     }
 
-    private CompletionStage<Optional<String>> token(Address node, Duration timeout) {
+    /** Logs in at {@code node} if necessary, and returns the token; empty if the node needs none. */
+    public CompletionStage<Optional<String>> token(Address node, Duration timeout) {
         if (keys.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

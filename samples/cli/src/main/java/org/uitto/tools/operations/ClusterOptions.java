@@ -2,10 +2,14 @@ package org.uitto.tools.operations;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.log.GroupId;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.EnvironmentSettings;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,6 +61,20 @@ final class ClusterOptions {
             return task.apply(system);
         } finally {
             ActorSystems.stopClient(system);
+        }
+    }
+
+    /** Like {@link #withSystem}, for a task on an entity type. If the cluster has no such type, passes the message to {@code ifMissing} instead. */
+    int withEntityType(
+            String type, ToIntFunction<String> ifMissing, BiFunction<ActorSystem<?>, EntityTypeKey<?>, Integer> task) {
+        try {
+            EntityTypeKey<Object> key = EntityTypeKey.create(Object.class, type);
+            return withSystem(system -> ClusterView.query(Raft.get(system), timeout())
+                    .notFoundMessage(new GroupId(key.group()))
+                    .map(ifMissing::applyAsInt)
+                    .orElseGet(() -> task.apply(system, key)));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
 }

@@ -2,20 +2,16 @@ package org.uitto.tools.operations;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
-import org.uitto.Raft;
 import org.uitto.entity.EntityErasure;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.log.GroupId;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code erase}: erases an entity permanently, or reports the progress of its erasure. */
@@ -43,17 +39,10 @@ public final class EraseCommand extends ClusterCommand {
     @Override
     public Integer call() {
         Duration wait = cluster.seconds("--wait", waitSeconds);
-        try {
-            EntityTypeKey<Object> key = EntityTypeKey.create(Object.class, type);
-            return cluster.withSystem(system -> {
-                Optional<String> missing = ClusterView.query(Raft.get(system), cluster.timeout())
-                        .notFoundMessage(new GroupId(key.group()));
-                return missing.map(reason -> fail("refused", reason, ExitCode.FAILED))
-                        .orElseGet(() -> run(EntityErasure.of(system), key, wait));
-            });
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
+        return cluster.withEntityType(
+                type,
+                reason -> fail("refused", reason, ExitCode.FAILED),
+                (system, key) -> run(EntityErasure.of(system), key, wait));
     }
 
     private int run(EntityErasure erasure, EntityTypeKey<?> key, Duration wait) {

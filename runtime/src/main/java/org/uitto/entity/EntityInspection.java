@@ -1,0 +1,54 @@
+package org.uitto.entity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.entity.internal.rebuild.HistoryPosition;
+import org.uitto.entity.internal.rebuild.RebuildClient;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+
+/**
+ * Shows the stored state and the events of an entity as JSON; see {@code docs/guide/rebuild.md}. Where the nodes require operator certificates,
+ * the calling system needs one. Thread-safe.
+ */
+public final class EntityInspection {
+    private final RebuildClient client;
+
+    private EntityInspection(RebuildClient client) {
+        this.client = client;
+    }
+
+    /** Returns the inspection of a type. {@code system} need not be a member, or have the application's classes. */
+    public static EntityInspection of(ActorSystem<?> system, EntityTypeKey<?> typeKey) {
+        return new EntityInspection(
+                new RebuildClient(ClusterSharding.get(system).groupsOf(typeKey), typeKey));
+    }
+
+    /**
+     * Returns the committed state on the entity's leader; empty if the entity does not exist.
+     *
+     * @return fails with an {@link IllegalStateException} if the entity has failed
+     */
+    public CompletionStage<Optional<String>> state(String entityId) {
+        ShardingEnvelope.checkId(entityId);
+        return client.inspect(entityId, Optional.empty())
+                .thenApply(reply -> reply.status() == Status.FOUND ? Optional.of(reply.text()) : Optional.empty());
+    }
+
+    /** Streams the retained history of an entity, one JSON object per event, deletion, imported snapshot or gap. */
+    public Source<String, NotUsed> events(String entityId) {
+        ShardingEnvelope.checkId(entityId);
+        return Source.<Optional<HistoryPosition>, String>unfoldAsync(
+                        Optional.of(HistoryPosition.START),
+                        from -> from.isEmpty()
+                                ? completedFuture(Optional.empty())
+                                : client.inspect(entityId, from)
+                                        .thenApply(page -> Optional.of(Pair.create(page.next(), page.text()))))
+                .mapConcat(page -> page.lines().toList());
+    }
+}

@@ -1,0 +1,134 @@
+package org.uitto.entity.internal.rebuild;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Inspect;
+import org.uitto.entity.internal.rebuild.RebuildCommand.ListEntities;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Listing;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Rebuild;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Reply;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.platform.Platform;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicationException;
+
+/** Sends {@link RebuildCommand}s to the groups that own the entities, and repeats them while they are pending. Thread-safe. */
+public final class RebuildClient {
+    private static final long MIN_DELAY_MILLIS = 5;
+    private static final long MAX_DELAY_MILLIS = 500;
+    private static final int MAX_LOGINS = 3;
+
+    private final EntityTypeRouter router;
+    private final EntityNode node;
+    private final EntityTypeKey<?> key;
+
+    /** Longer than the proxy's own timeout, so that its more specific error arrives first. */
+    private final Duration timeout;
+
+    public RebuildClient(EntityTypeRouter router, EntityTypeKey<?> key) {
+        this.router = router;
+        this.node = router.node();
+        this.key = key;
+        this.timeout = node.system()
+                .settings()
+                .config()
+                .getDuration("uitto.proxy.give-up-after")
+                .plusSeconds(5);
+    }
+
+    public CompletionStage<Listing> list(int slice, Optional<String> after) {
+        return read(slice, replyTo -> new ListEntities<>(slice, after, replyTo));
+    }
+
+    /** Completes with a refusal also if the leader rejects the state, for example because of its size. */
+    public CompletionStage<Reply> rebuild(String entityId, boolean writes) {
+        return poll(() -> router.ask(
+                        timeout,
+                        (layout, remaining) -> node.<Reply>ask(
+                                ownerOf(layout, key.sliceOf(entityId)),
+                                replyTo -> new Rebuild<>(entityId, writes, replyTo),
+                                remaining)))
+                .exceptionallyCompose(
+                        failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected rejected
+                                ? completedFuture(Reply.of(Status.REFUSED, String.valueOf(rejected.getMessage())))
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Logs in as an operator if the leader asks for it. Fails with an {@link IllegalStateException} for a refusal. */
+    public CompletionStage<Reply> inspect(String entityId, Optional<HistoryPosition> from) {
+        return inspect(entityId, from, "", 0);
+    }
+
+    private CompletionStage<Reply> inspect(
+            String entityId, Optional<HistoryPosition> from, String token, int loginCount) {
+        long readerId = Platform.of(node.system()).randomLong();
+        return poll(() ->
+                        read(key.sliceOf(entityId), replyTo -> new Inspect<>(entityId, from, readerId, token, replyTo)))
+                .thenCompose(reply -> {
+                    if (reply.status() == Status.REFUSED) {
+                        throw new IllegalStateException(
+                                "Cannot show " + key.name() + " \"" + entityId + "\": " + reply.text());
+                    } else if (reply.status() != Status.LOGIN_REQUIRED) {
+                        return completedFuture(reply);
+                    } else if (loginCount == MAX_LOGINS) {
+                        throw new IllegalStateException(
+                                "The node at " + reply.text()
+                                        + " shows entities only to operators, and has not accepted the login; see docs/operate/security.md");
+                    }
+                    return node.operations()
+                            .logins()
+                            .token(AddressFromURIString.parse(reply.text()), timeout)
+                            .thenCompose(issued -> inspect(entityId, from, issued.orElse(""), loginCount + 1));
+                });
+    }
+
+    /** A lease read goes to the leader, and its reply never enters the log. */
+    private <T> CompletionStage<T> read(int slice, Function<ActorRef<T>, EntityCommand<?>> command) {
+        return router.ask(
+                timeout,
+                (layout, remaining) -> node.query(ownerOf(layout, slice), Consistency.lease(), command, remaining));
+    }
+
+    private String ownerOf(GroupLayout layout, int slice) {
+        return GroupLayout.nameOf(key, layout.ownerOf(slice));
+    }
+
+    private CompletionStage<Reply> poll(Supplier<CompletionStage<Reply>> request) {
+        CompletableFuture<Reply> result = new CompletableFuture<>();
+        poll(request, MIN_DELAY_MILLIS, result);
+        return result;
+    }
+
+    private void poll(Supplier<CompletionStage<Reply>> request, long delayMillis, CompletableFuture<Reply> result) {
+        request.get().whenComplete((reply, failure) -> {
+            if (failure == null
+                    ? reply.status() == Status.PENDING
+                    : failure instanceof ReplicationException.Overloaded) {
+                node.schedule(
+                        Duration.ofMillis(delayMillis),
+                        () -> poll(request, Math.min(MAX_DELAY_MILLIS, delayMillis * 3 / 2), result));
+            } else if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (reply.status() == Status.UNAVAILABLE) {
+                result.completeExceptionally(new TimeoutException(reply.text()));
+            } else {
+                result.complete(reply);
+            }
+        });
+    }
+}

@@ -1,0 +1,71 @@
+package org.uitto.entity.internal.rebuild;
+
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityPage;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.KryoSerializable;
+
+/** The requests of rebuilds and inspections. One that needs the event history is repeated until its reply is no longer pending. */
+public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
+    /** Requests the next ids from {@code slice} on, after {@code after} in that slice. */
+    record ListEntities<Command>(int slice, Optional<String> after, ActorRef<Listing> replyTo)
+            implements RebuildCommand<Command> {}
+
+    /** Some ids of a group whose slices end before {@code endSlice}. */
+    record Listing(EntityPage page, int endSlice) implements KryoSerializable {}
+
+    /** Recomputes an entity's state, and stores it if {@code writes}. */
+    record Rebuild<Command>(String entityId, boolean writes, ActorRef<Reply> replyTo)
+            implements RebuildCommand<Command> {}
+
+    /**
+     * Requests an entity's state or a page of its events as JSON.
+     *
+     * @param from empty for the state
+     * @param readerId distinguishes the readers of one entity
+     * @param token that of an operator's login at the receiving node, or empty
+     */
+    record Inspect<Command>(
+            String entityId, Optional<HistoryPosition> from, long readerId, String token, ActorRef<Reply> replyTo)
+            implements RebuildCommand<Command> {
+        /** Omits the token, which is a secret. */
+        @Override
+        public String toString() {
+            return "Inspect[" + entityId + "]";
+        }
+    }
+
+    /** The reply to {@link Rebuild} and {@link Inspect}. {@code next} is the position of the next page of events, if there is one. */
+    record Reply(Status status, String text, Optional<HistoryPosition> next) implements KryoSerializable {
+        static Reply of(Status status, String text) {
+            return new Reply(status, text, Optional.empty());
+        }
+
+        static Reply of(Throwable failure) {
+            Throwable cause = ApplicationExceptionPolicy.contain(StageFailures.causeOf(failure));
+            return of(
+                    cause instanceof TimeoutException ? Status.UNAVAILABLE : Status.REFUSED,
+                    ApplicationExceptionPolicy.describe(cause));
+        }
+    }
+
+    /** The meaning of a {@link Reply}. */
+    enum Status {
+        PENDING,
+        ABSENT,
+        UNCHANGED,
+        CHANGED,
+        /** The text is one JSON value per line. */
+        FOUND,
+        /** The text is the reason. */
+        REFUSED,
+        /** No replica has served the events. The text is the error. */
+        UNAVAILABLE,
+        /** The text is the address of the node. */
+        LOGIN_REQUIRED
+    }
+}

@@ -1,0 +1,211 @@
+package org.uitto.entity.internal.rebuild;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Inspect;
+import org.uitto.entity.internal.rebuild.RebuildCommand.ListEntities;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Listing;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Rebuild;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Reply;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.FailedEntityRecord;
+import org.uitto.entity.internal.storage.ImportOffset;
+import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+
+/** Handles the {@link RebuildCommand}s of one group. Its replays belong to one leadership. Not thread-safe. */
+public final class RebuildHandler<Command> {
+    /** The number of entities that a client rebuilds at a time. */
+    private static final int PAGE_SIZE = 64;
+
+    /** The time after which the client of a replay counts as gone. */
+    private static final long ABANDONED_MILLIS = 60_000;
+
+    /** The reply to a request, and the events that store the state if it is complete. */
+    record Outcome(Reply reply, List<EntityEvent> events) {
+        static Outcome of(Status status, String text) {
+            return new Outcome(Reply.of(status, text), List.of());
+        }
+    }
+
+    final EntityTypeKey<Command> key;
+    final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
+    final StateMachineContext context;
+    private final KryoCodec codec;
+    final EffectFactory<EntityEvent, EntityTable> effects;
+    final EntityHistory history;
+    private final InspectionHandler inspections;
+    private final Map<String, ReplayJob<Command>> jobs = new HashMap<>();
+    private long appliedIndex;
+
+    public RebuildHandler(
+            EntityTypeKey<Command> key,
+            Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
+            StateMachineContext context,
+            EffectFactory<EntityEvent, EntityTable> effects,
+            EntityHistory history) {
+        this.key = key;
+        this.behaviors = behaviors;
+        this.context = context;
+        this.codec = KryoCodec.get(context.system());
+        this.effects = effects;
+        this.history = history;
+        this.inspections = new InspectionHandler(context.system(), history);
+    }
+
+    /** Returns whether a rebuild or an inspection needs {@code command}. The layout does not depend on the application's handlers. */
+    public static boolean needs(Object command) {
+        return command instanceof RebuildCommand
+                || command instanceof SplitCommand.GetLayout
+                || (command instanceof EntityCommand.GetGroups<?> query && !query.settles());
+    }
+
+    public void onSignal(ReplicaSignal signal) {
+        if (signal instanceof ReplicaSignal.Applied applied) {
+            appliedIndex = applied.index();
+        }
+        if (!jobs.isEmpty()) {
+            long oldest = signal instanceof ReplicaSignal.LeadershipLost
+                    ? Long.MAX_VALUE
+                    : context.clock().getAsLong() - ABANDONED_MILLIS;
+            jobs.entrySet().stream()
+                    .filter(job -> job.getValue().requestedAtMillis <= oldest)
+                    .map(Map.Entry::getKey)
+                    .toList()
+                    .forEach(this::cancel);
+        }
+    }
+
+    /** Passes an event that the leader is about to propose to its entity's replay. A deletion or an import restarts the replay. */
+    public void onProposed(EntityEvent event, EntityTable after) {
+        String id = event.entityId();
+        ReplayJob<Command> job = jobs.isEmpty() ? null : jobs.get(id);
+        if (job == null
+                || !(event instanceof Happened
+                        || event instanceof EntityEvent.Deleted
+                        || event instanceof EntityEvent.Imported)) {
+            return;
+        }
+        try {
+            if (event instanceof Happened happened && !RebuiltState.isIn(event) && after.findOwned(key, id) != null) {
+                job.onProposed(happened.numbered());
+            } else {
+                cancel(id);
+            }
+        } catch (KryoSerializationException e) {
+            cancel(id); // The leader reports the error when it rejects the command.
+        }
+    }
+
+    /** Keeps a pending replay until it is finished or the leadership ends, although no client asks for it. */
+    void keep(String id) {
+        Objects.requireNonNull(jobs.get(id)).requestedAtMillis = Long.MAX_VALUE;
+    }
+
+    private void cancel(String id) {
+        Optional.ofNullable(jobs.remove(id)).ifPresent(ReplayJob::cancel);
+    }
+
+    public Effect<EntityEvent, EntityTable> handle(EntityTable entities, RebuildCommand<Command> command) {
+        if (command instanceof Inspect<Command> query) {
+            return effects.reply(
+                    query.replyTo(),
+                    inspections.handle(query, entities.findOwned(key, query.entityId()), appliedIndex));
+        } else if (!context.hasFourthVersion()) {
+            throw new IllegalStateException("A rebuild needs protocol version 4 in group "
+                    + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
+        } else if (command instanceof ListEntities<Command> list) {
+            SliceRange range = entities.rangeOrAll();
+            if (!range.contains(list.slice())) {
+                throw range.moved(key);
+            }
+            return effects.reply(
+                    list.replyTo(),
+                    new Listing(
+                            entities.page(list.slice(), range.endSlice(), list.after(), PAGE_SIZE), range.endSlice()));
+        }
+        Rebuild<Command> request = (Rebuild<Command>) command;
+        Outcome outcome = advance(entities, request.entityId());
+        // An unchanged state is written too, because other replicas may have another one.
+        Effect<EntityEvent, EntityTable> effect = outcome.reply().status() == Status.PENDING
+                ? readWhenCommitted(request.entityId(), reading -> {})
+                : effects.persist(request.writes() ? outcome.events() : List.of());
+        return effect.thenReply(request.replyTo(), after -> outcome.reply());
+    }
+
+    /** Returns the effect that lets a pending replay read the history, once the commands before it are committed. */
+    Effect<EntityEvent, EntityTable> readWhenCommitted(String id, Consumer<CompletionStage<?>> onStarted) {
+        ReplayJob<Command> job = Objects.requireNonNull(jobs.get(id));
+        return Inside.effect(
+                List.of(),
+                List.of(new PostCommitSideEffect.Run<>(state -> onStarted.accept(job.read(appliedIndex)), true)));
+    }
+
+    /** Starts the replay of an entity, or finishes it if it is ready. */
+    Outcome advance(EntityTable entities, String id) {
+        EntityRecord record = entities.findOwned(key, id);
+        if (record == null) { // In a dispute, other replicas may have it.
+            return new Outcome(
+                    Reply.of(Status.ABSENT, ""),
+                    context.isStateTrusted().getAsBoolean() ? List.of() : List.of(RebuiltState.event(id, 0, null)));
+        }
+        long lastSequenceNr =
+                record instanceof FailedEntityRecord failed ? failed.lastSequenceNr() : record.sequenceNr();
+        try {
+            ReplayJob<Command> job = jobs.computeIfAbsent(
+                    id, absent -> new ReplayJob<>(id, new EntityReplay<>(behaviors.apply(id), codec), history, codec));
+            job.requestedAtMillis = context.clock().getAsLong();
+            if (!job.catchUp(lastSequenceNr)) {
+                return Outcome.of(Status.PENDING, "");
+            }
+            jobs.remove(id);
+            Optional<String> refusal = job.replay.refusal(lastSequenceNr);
+            return refusal.isPresent()
+                    ? Outcome.of(Status.REFUSED, refusal.get())
+                    : replace(entities, id, record, job.replay);
+        } catch (Throwable e) {
+            cancel(id);
+            return new Outcome(Reply.of(e), List.of());
+        }
+    }
+
+    private Outcome replace(EntityTable entities, String id, EntityRecord record, EntityReplay<Command> replay)
+            throws KryoSerializationException {
+        RestingValue state = replay.serialized();
+        List<EntityEvent> events = new ArrayList<>(List.of(RebuiltState.event(id, replay.sequenceNr(), state)));
+        boolean hasFailed = record instanceof FailedEntityRecord;
+        ImportOffset imported = entities.imports().find(key.sliceOf(id), id);
+        // Only the last batch of an import starts the timers, because an event of the entity's own would end the
+        // import.
+        boolean mayBeImporting = imported != null && !imported.isClosed() && !hasFailed && record.times().length == 0;
+        long[] times = replay.times(record.times(), context.clock().getAsLong());
+        if (times.length > 0 && !mayBeImporting) {
+            events.add(EntityRecord.timersSet(id, times));
+        }
+        boolean isSame = state != null && !hasFailed && record.hasStateOf(new EntityRecord(state), codec);
+        return new Outcome(Reply.of(isSame ? Status.UNCHANGED : Status.CHANGED, ""), events);
+    }
+}

@@ -1,0 +1,5 @@
+/** Recomputes the states of entities from their retained events, and shows both to operators. See docs/internals/mechanisms/rebuild.md. */
+@NullMarked
+package org.uitto.entity.internal.rebuild;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,139 @@
+package org.uitto.replicated.internal.events;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.history.EventPage;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+
+/**
+ * Serves the events of single entities for an {@link EventFeed}, from an {@link EntityEventCache}. It fetches a missing page from the feed, so
+ * the first reader scans the group and later ones read only their own events. Blocks.
+ */
+final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
+    /** The readers retry after this time. */
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(3);
+
+    /** How long copies of events that expire may outlive the originals. */
+    private static final Duration MAX_AGE = Duration.ofHours(1);
+
+    sealed interface Input extends NoSerializationVerificationNeeded {}
+
+    /** A reader's request. */
+    record Read(GetEntityEvents request) implements Input {}
+
+    /** Deletes all copies of events. */
+    record Clear() implements Input {}
+
+    private record Fetched(
+            long index, long generation, @Nullable EventPage page) implements Input {}
+
+    private final ActorRef<EventFeed.Input> feed;
+    private final EntityEventCache cache;
+
+    /** The requests that wait for a page, by its index. */
+    private final Map<Long, List<GetEntityEvents>> waiting = new HashMap<>();
+
+    /** Counts the clearings, because a page that was requested before one may have erased events. */
+    private long generation;
+
+    private EntityEventIndex(ActorContext<Input> context, ActorRef<EventFeed.Input> feed, EntityEventCache cache) {
+        super(context);
+        this.feed = feed;
+        this.cache = cache;
+    }
+
+    static Behavior<Input> create(ActorRef<EventFeed.Input> feed, EventFeed.FeedSetup setup, int pageBytes) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            EventRetention retention = setup.retention();
+            if (!retention.isOn() || retention.keep().isPresent()) {
+                timers.startTimerWithFixedDelay(
+                        new Clear(),
+                        retention
+                                .keep()
+                                .filter(keep -> keep.compareTo(MAX_AGE) < 0)
+                                .orElse(MAX_AGE));
+            }
+            String configured = context.getSystem().settings().config().getString("uitto.events.index-directory");
+            Path directory = Path.of(configured.isEmpty() ? System.getProperty("java.io.tmpdir") : configured);
+            return new EntityEventIndex(
+                    context,
+                    feed,
+                    new EntityEventCache(directory, new ValueCodec(context.getSystem()), setup.entities(), pageBytes));
+        }));
+    }
+
+    @Override
+    public Receive<Input> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Read.class, read -> onRead(read.request()))
+                .onMessage(Fetched.class, this::onFetched)
+                .onMessage(Clear.class, message -> clear())
+                .onSignal(PostStop.class, signal -> clear())
+                .build();
+    }
+
+    private Behavior<Input> onRead(GetEntityEvents request) {
+        cache.find(request.entityId(), request.firstIndex())
+                .ifPresentOrElse(
+                        page -> feed.tell(new EventFeed.Filtered(request.unfiltered(), page)),
+                        () -> waiting.computeIfAbsent(request.firstIndex(), this::fetch)
+                                .add(request));
+        return this;
+    }
+
+    private List<GetEntityEvents> fetch(long index) {
+        long current = generation;
+        CompletionStage<EventPage> reply = AskPattern.ask(
+                feed,
+                replyTo -> new EventFeed.ReadRequest(new GetEvents(index, replyTo)),
+                FETCH_TIMEOUT,
+                getContext().getSystem().scheduler());
+        getContext()
+                .pipeToSelf(
+                        CompletionStageConverter.direct(reply), (page, failure) -> new Fetched(index, current, page));
+        return new ArrayList<>();
+    }
+
+    private Behavior<Input> onFetched(Fetched fetched) throws CodecException {
+        List<GetEntityEvents> requests = Objects.requireNonNull(waiting.remove(fetched.index()));
+        EventPage page = fetched.page();
+        if (page == null) {
+            return this;
+        } else if (fetched.generation() == generation) {
+            cache.offer(fetched.index(), page);
+        }
+        for (GetEntityEvents request : requests) {
+            Optional<EventPage> cached = cache.find(request.entityId(), Math.max(fetched.index(), page.firstIndex()));
+            feed.tell(new EventFeed.Filtered(
+                    request.unfiltered(), cached.isPresent() ? cached.get() : cache.filter(request.entityId(), page)));
+        }
+        return this;
+    }
+
+    private Behavior<Input> clear() {
+        generation++;
+        cache.clear();
+        return this;
+    }
+}

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.rebuild.RebuildClient;
 import org.uitto.entity.internal.rebuild.RebuildRun;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 
 /**
  * Recomputes the states of entities from their retained events, with the event handler that their leader runs now. The entities stay
@@ -31,11 +32,12 @@ public final class EntityRebuild {
 
     /** Returns the rebuild of all entities of a type. {@code system} need not be a member, or have the application's classes. */
     public static EntityRebuild of(ActorSystem<?> system, EntityTypeKey<?> typeKey) {
+        return of(ClusterSharding.get(system).groupsOf(typeKey), typeKey);
+    }
+
+    static EntityRebuild of(EntityTypeRouter router, EntityTypeKey<?> typeKey) {
         return new EntityRebuild(
-                new RebuildClient(ClusterSharding.get(system).groupsOf(typeKey), typeKey),
-                typeKey,
-                run -> run.all(Optional.empty()),
-                progress -> {});
+                new RebuildClient(router, typeKey), typeKey, run -> run.all(Optional.empty()), progress -> {});
     }
 
     /** Selects one entity. If it does not exist, all counts of the report are 0. */

@@ -85,6 +85,11 @@ public final class SimulatedEntityType<Command> {
         return new EntityErasure(router.node(), key -> router);
     }
 
+    /** Like {@link EntityRebuild#of}. */
+    public EntityRebuild rebuild() {
+        return EntityRebuild.of(router, entity.typeKey());
+    }
+
     /** Starts hosting the type, like {@link ClusterSharding#init}. */
     public void host() {
         new HostedEntityType<>(entity, router).start(true);

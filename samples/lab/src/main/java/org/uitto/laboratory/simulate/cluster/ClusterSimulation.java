@@ -20,7 +20,9 @@ public final class ClusterSimulation {
     /** The part that every run of a search has. */
     public enum Focus {
         SPLITS,
-        OPERATOR
+        OPERATOR,
+        /** Splits, during which the entities are rebuilt again and again. */
+        REBUILDS
     }
 
     private ClusterSimulation() {}
@@ -34,12 +36,12 @@ public final class ClusterSimulation {
         World world = World.ofSeed(seed);
         world.trace().keepLast(TRACE_LINES);
         SeededRandom random = world.random("setup for " + focus);
-        boolean hasSplits = focus == Focus.SPLITS || random.chance(0.15);
+        boolean hasSplits = focus != Focus.OPERATOR || random.chance(0.15);
         int actionCount = focus == Focus.OPERATOR ? 6 : random.chance(0.4) ? 2 : 0;
         EntityCluster cluster = new EntityCluster(world, ClusterSetup.drawn(random, actionCount));
         world.trace().add(cluster.setup().toString());
         try (OperatorCommands commands = new OperatorCommands(cluster)) {
-            return run(cluster, commands, hasSplits, actionCount);
+            return run(cluster, commands, focus, hasSplits, actionCount);
         } catch (IOException e) {
             throw new UncheckedIOException("The simulation needs a temporary folder for its backups", e);
         } catch (AssertionError | CompletionException e) {
@@ -50,10 +52,10 @@ public final class ClusterSimulation {
     }
 
     private static RaftSimulation.Report run(
-            EntityCluster cluster, OperatorCommands commands, boolean hasSplits, int actionCount) {
+            EntityCluster cluster, OperatorCommands commands, Focus focus, boolean hasSplits, int actionCount) {
         Erasures erasures = new Erasures(cluster, commands);
         SplitSimulation splits = new SplitSimulation(cluster, commands, erasures);
-        Map<String, Integer> counts = hasSplits ? splits.run() : new TreeMap<>();
+        Map<String, Integer> counts = hasSplits ? splits.run(focus == Focus.REBUILDS) : new TreeMap<>();
         if (actionCount > 0) {
             SimulatedOperator operator = new SimulatedOperator(cluster, commands, erasures);
             operator.start(hasSplits);

@@ -12,6 +12,7 @@ import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
+import org.uitto.entity.internal.rebuild.RebuiltState;
 import org.uitto.laboratory.simulate.cluster.HashChain.State;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -132,7 +133,7 @@ final class SplitInvariants {
                     "A group committed an event for a slice that it does not own",
                     group,
                     event);
-            if (event instanceof EntityEvent.Happened happened) {
+            if (event instanceof EntityEvent.Happened happened && !RebuiltState.isIn(event)) {
                 entities.put(
                         event.entityId(),
                         histories.onCommitted(event.entityId(), happened.event(HashChain.Event.class)));

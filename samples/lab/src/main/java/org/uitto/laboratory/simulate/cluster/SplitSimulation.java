@@ -49,17 +49,21 @@ final class SplitSimulation {
     }
 
     /** Bootstraps the cluster and runs the splits. Returns the faults as "STAGE: KIND", and the splits as "OUTCOME: PHASE". */
-    Map<String, Integer> run() {
+    Map<String, Integer> run(boolean hasRebuilds) {
         cluster.histories().switchTo(cluster.histories().newHistory(), Map.of());
         world.network().conditions(SplitFaults.GOOD_CONDITIONS);
         Stream.concat(setup.machines().stream(), setup.clients().stream()).forEach(cluster::start);
         commands.connectTo(setup.machines());
-        commands.upgrade(random.chance(0.5) ? ProtocolVersion.THIRD : ProtocolVersion.PRESENT);
+        commands.upgrade(random.chance(0.5) && !hasRebuilds ? ProtocolVersion.THIRD : ProtocolVersion.PRESENT);
         erasures.writeSecrets();
         clients.connect();
         await("The first commands have no outcome", clients::isIdle);
 
         clients.start();
+        Rebuilds rebuilds = new Rebuilds(cluster);
+        if (hasRebuilds) {
+            rebuilds.start();
+        }
         if (setup.hasFaults()) {
             faults.start();
         }
@@ -72,6 +76,7 @@ final class SplitSimulation {
 
         faults.heal();
         clients.stop();
+        rebuilds.stop();
         await(
                 "A split neither finished nor was cancelled",
                 () -> invariants.layout().pending().isEmpty());
@@ -85,6 +90,7 @@ final class SplitSimulation {
         await("Timers did not fire", () -> !invariants.histories().hasPendingTimers());
         erasures.complete();
         Map<String, Integer> counts = new TreeMap<>(faults.counts());
+        counts.putAll(rebuilds.counts());
         invariants.layout().splits().forEach(split -> counts.merge("OUTCOME: " + split.phase(), 1, Integer::sum));
         return counts;
     }

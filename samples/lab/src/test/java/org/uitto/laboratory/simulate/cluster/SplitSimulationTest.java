@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,25 @@ class SplitSimulationTest {
     @Test
     void theFirstSeedsKeepTheInvariants() {
         assertTrue(run(1, SHORT_SEEDS).contains("OUTCOME: DONE"));
+    }
+
+    @Test
+    void rebuildsChangeNoState() {
+        assertTrue(rebuiltCount(15, 15) > 0); // It found a rebuild that waited for an outdated replica.
+    }
+
+    @Tag("long")
+    @Test
+    void rebuildsChangeNoStateInMoreSeeds() {
+        assertTrue(rebuiltCount(1, 14) > 0);
+    }
+
+    private static long rebuiltCount(long firstSeed, long lastSeed) {
+        return LongStream.rangeClosed(firstSeed, lastSeed)
+                .map(seed -> ClusterSimulation.run(seed, ClusterSimulation.Focus.REBUILDS)
+                        .faults()
+                        .getOrDefault("OUTCOME: REBUILT", 0))
+                .sum();
     }
 
     @Test

@@ -76,7 +76,7 @@ public final class SagaProtocol {
     /** The stop message, which is not serializable. */
     public record Goodbye() implements Command {}
 
-    /** @param task null if the step has finished */
+    /** A step has started, or has finished if {@code task} is null. */
     public record Progress(int number, @Nullable Task task) implements KryoSerializable {}
 
     /** The numbers of the started steps, and the task of the last one unless that has finished. */

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -125,8 +126,8 @@ class SagaSimulationTest {
             if (!history.numbers().contains(each.number())) {
                 assertInstanceOf(
                         ReplicationException.class,
-                        assertThrows(AssertionError.class, each.asked()::reply)
-                                .getCause()
+                        Objects.requireNonNull(assertThrows(AssertionError.class, each.asked()::reply)
+                                        .getCause())
                                 .getCause(),
                         "lost " + each);
                 assertFalse(traceOf(id).contains("working " + each.number()), "acted on an uncommitted event: " + each);

@@ -40,6 +40,7 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     private EventSourcedBehaviorTestKit(Behavior<Command> behavior, SerializationVerifier verifier) {
         this.behavior = behavior;
         this.verifier = verifier;
+        this.actor = newActor(verifier.system(), piped);
         ReplicatedBehavior<Command, Event, State> first = setUp();
         verifier.verifyDeclaredClasses(first);
         this.entity = new InMemoryEntity<>(first, verifier, journal);
@@ -98,13 +99,13 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
     @SuppressWarnings("unchecked") // A Behavior does not declare its events and states.
     private ReplicatedBehavior<Command, Event, State> setUp() {
-        Queue<Object> mailbox = new ConcurrentLinkedQueue<>();
-        piped = mailbox;
-        actor = new EntityActor<>(
-                verifier.system(),
-                "test",
-                EntityActor.Home.standalone(verifier.system(), (own, message) -> mailbox.add(message)));
+
         return (ReplicatedBehavior<Command, Event, State>) EntityActorContext.unwrap(behavior, actor);
+    }
+
+    private static <Command> EntityActor<Command> newActor(ActorSystem<?> system, Queue<Object> mailbox) {
+        return new EntityActor<>(
+                system, "test", EntityActor.Home.standalone(system, (own, message) -> mailbox.add(message)));
     }
 
     /** Runs one command. */
@@ -172,6 +173,8 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     public RestartResult<State> restart() {
         entity.stop();
         actor.stop();
+        piped = new ConcurrentLinkedQueue<>();
+        actor = newActor(verifier.system(), piped);
         entity = new InMemoryEntity<>(setUp(), verifier, journal);
         return new RestartResult<>(entity.state());
     }

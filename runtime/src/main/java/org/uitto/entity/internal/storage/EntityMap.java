@@ -50,7 +50,7 @@ public final class EntityMap<V> {
         return slice(slice).find(id);
     }
 
-    /** @param isNew whether the id is absent */
+    /** Returns a copy with an added or updated value. {@code isNew} must be true exactly if the id is absent. */
     public EntityMap<V> with(int slice, String id, V value, boolean isNew) {
         return with(slice, slice(slice).with(id, value, isNew));
     }

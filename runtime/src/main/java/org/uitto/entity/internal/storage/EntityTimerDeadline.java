@@ -13,7 +13,7 @@ public record EntityTimerDeadline(long atMillis, int index, String entityId)
     private static final Comparator<EntityTimerDeadline> ORDER =
             Comparator.comparingLong(EntityTimerDeadline::atMillis).thenComparing(EntityTimerDeadline::entityId);
 
-    /** @param times the timer deadlines of the entity; not empty */
+    /** Returns the earliest of an entity's {@code times}, which must not be empty. */
     public static EntityTimerDeadline of(long[] times, String entityId) {
         int next = 0;
         for (int i = 2; i < times.length; i += 2) {

@@ -20,6 +20,7 @@ import org.uitto.replicated.internal.copy.ChangeDetector.Change;
 import org.uitto.replicated.internal.copy.DeclaredType;
 import org.uitto.replicated.internal.copy.DeepCopy;
 import org.uitto.replicated.internal.copy.FieldLocation;
+import org.uitto.replicated.internal.copy.SharingAnalysis;
 
 /**
  * Gives application code a private copy of each state that is not immutable, so that the versions which a replica holds (committed,
@@ -84,6 +85,7 @@ public final class MutableStateCopier {
     private boolean wasFirstCall;
     private boolean wasLongScan;
     private long lastSize;
+    private Class<?> lastClass = Object.class;
     private long callsUntilSample;
     private long unneededSize;
 
@@ -147,6 +149,7 @@ public final class MutableStateCopier {
         boolean isScanCostly = isImmutable && copy.hasScannedPersistent() && limit < Long.MAX_VALUE;
         lastImmutable = isImmutable ? state : null;
         lastSize = copy.size();
+        lastClass = state.getClass();
         wasLongScan = isImmutable && copy.hasScannedPersistent() && lastSize > SCAN_LIMIT;
         isLarge = lastSize > (isScanCostly ? Math.min(limit, SCAN_LIMIT) : limit);
         callsUntilSample = lastSize; // A copy costs about 2 % of one command for each value.
@@ -270,9 +273,15 @@ public final class MutableStateCopier {
         return isChangedInPlace;
     }
 
-    /** Returns the size of the last copy if handlers change states in place, and none has held an object twice; otherwise 0. */
+    /** Returns the size of the last copy if handlers change states in place, and it is unlikely to hold an object twice; otherwise 0. */
     public long sizeOfChangedState() {
-        return isChangedInPlace && listener == null && !hasSharedObjects() && lastImmutable == null ? lastSize : 0;
+        return isChangedInPlace
+                        && listener == null
+                        && !hasSharedObjects()
+                        && lastImmutable == null
+                        && !SharingAnalysis.repeatsMutableClass(lastClass)
+                ? lastSize
+                : 0;
     }
 
     /** Returns whether every call copies a large state. */

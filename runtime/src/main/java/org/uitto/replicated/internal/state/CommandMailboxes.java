@@ -28,17 +28,17 @@ import org.uitto.replicated.internal.session.LeaderSession;
  * The commands that wait for their entities. An entity has a mailbox only while it is held or has commands. The id null stands for a single
  * actor. Not thread-safe.
  */
-final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command> {
+final class CommandMailboxes<Command> implements Mailboxes<Command> {
     /** A session's id is the index of its opening entry, and there is no index 0. */
     private static final long NO_SESSION = 0;
 
     private final class Mailbox {
-        final Deque<QueuedCommand<Command, Event, State>> commands = new ArrayDeque<>(1);
+        final Deque<QueuedCommand<Command>> commands = new ArrayDeque<>(1);
         int holdCount;
 
         @Nullable
-        QueuedCommand<Command, Event, State> first(Predicate<Command> isAllowed) {
-            for (QueuedCommand<Command, Event, State> queued : commands) {
+        QueuedCommand<Command> first(Predicate<Command> isAllowed) {
+            for (QueuedCommand<Command> queued : commands) {
                 if (isAllowed.test(queued.command)) {
                     return queued;
                 }
@@ -57,7 +57,7 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
     private final Set<@Nullable String> ready = new LinkedHashSet<>();
 
     /** The commands of each session that has some here, by number. */
-    private final Map<LeaderSession, Map<Long, QueuedCommand<Command, Event, State>>> bySession = new LinkedHashMap<>();
+    private final Map<LeaderSession, Map<Long, QueuedCommand<Command>>> bySession = new LinkedHashMap<>();
 
     private int sessionCommandCount;
     private long nextInternalNumber = 1;
@@ -89,7 +89,7 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
         enqueue(internal(command), true);
     }
 
-    private QueuedCommand<Command, Event, State> internal(Command command) {
+    private QueuedCommand<Command> internal(Command command) {
         long number = nextInternalNumber++;
         BatchHeader header = new BatchHeader(NO_SESSION, term, number, number, number, false);
         CommandOrigin origin =
@@ -97,7 +97,7 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
         return new QueuedCommand<>(null, origin, command, entities.addresseeOf(command));
     }
 
-    void enqueue(QueuedCommand<Command, Event, State> queued, boolean isFirst) {
+    void enqueue(QueuedCommand<Command> queued, boolean isFirst) {
         Mailbox mailbox = byEntity.computeIfAbsent(queued.entityId, added -> new Mailbox());
         queued.hasLeftSession = true;
         if (isFirst) {
@@ -150,7 +150,7 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
 
     /** Returns whether the command of {@code retry} is here. It is then answered for its latest attempt. */
     boolean takesRetry(LeaderSession session, CommandOrigin retry) {
-        QueuedCommand<Command, Event, State> queued = hasCommandsOf(session)
+        QueuedCommand<Command> queued = hasCommandsOf(session)
                 ? Objects.requireNonNull(bySession.get(session)).get(retry.number())
                 : null;
         if (queued != null && retry.header().attempt() > queued.origin.header().attempt()) {
@@ -163,10 +163,10 @@ final class CommandMailboxes<Command, Event, State> implements Mailboxes<Command
 
     /** Removes and returns the next allowed command whose turn has come; null if there is none. */
     @Nullable
-    QueuedCommand<Command, Event, State> poll(Predicate<Command> isAllowed) {
+    QueuedCommand<Command> poll(Predicate<Command> isAllowed) {
         for (Iterator<@Nullable String> turns = ready.iterator(); turns.hasNext(); ) {
             Mailbox mailbox = Objects.requireNonNull(byEntity.get(turns.next()));
-            QueuedCommand<Command, Event, State> next = mailbox.first(isAllowed);
+            QueuedCommand<Command> next = mailbox.first(isAllowed);
             if (next != null) {
                 turns.remove();
                 mailbox.commands.remove(next);

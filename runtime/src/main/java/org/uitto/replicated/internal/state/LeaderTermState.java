@@ -107,7 +107,7 @@ public final class LeaderTermState<Command, Event, State> {
     private final RejectedCommandLogger rejections;
     private final CommandEntryWriter entries;
     private final DeliveryTracker deliveries;
-    private final CommandMailboxes<Command, Event, State> mailboxes;
+    private final CommandMailboxes<Command> mailboxes;
 
     /** The sessions whose next command waits for a mailbox that it cannot enter. */
     private final Set<LeaderSession> blockedSessions = new LinkedHashSet<>();
@@ -287,7 +287,7 @@ public final class LeaderTermState<Command, Event, State> {
     public void handleQueued() {
         advanceTime();
         while (!isFull()) {
-            QueuedCommand<Command, Event, State> next = setup.dispute().get().isEmpty()
+            QueuedCommand<Command> next = setup.dispute().get().isEmpty()
                     ? mailboxes.poll(any -> true)
                     : mailboxes.poll(command -> machine.isAllowedInDispute(speculative, command));
             if (next == null) {
@@ -357,7 +357,7 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     /** Handles a command now, or leaves it in its entity's mailbox. Returns false if it has to wait in its session instead. */
-    private boolean dispatch(LeaderSession session, QueuedCommand<Command, Event, State> queued) {
+    private boolean dispatch(LeaderSession session, QueuedCommand<Command> queued) {
         boolean isOccupied = mailboxes.isOccupied(queued.entityId);
         // Before version 4, the next leader would not accept the gap that later commands leave in the log.
         if (isOccupied
@@ -384,7 +384,7 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     /** Runs the command handler. Returns false if its effect is discarded, because the command has to wait in its session. */
-    private boolean runHandler(QueuedCommand<Command, Event, State> queued) {
+    private boolean runHandler(QueuedCommand<Command> queued) {
         LeaderSession session = queued.session;
         CommandOrigin origin = queued.origin;
         Command command = queued.command;
@@ -433,7 +433,7 @@ public final class LeaderTermState<Command, Event, State> {
         awaitConfirmation(session, new ReadOnlyResult(origin, null, reason, replySerializer), entityId, noEffect);
     }
 
-    private void reject(QueuedCommand<Command, Event, State> queued, Rejection reason) {
+    private void reject(QueuedCommand<Command> queued, Rejection reason) {
         if (queued.session == null) {
             machine.lifecycle().onRejected(queued.command, reason.message(), reason.code() == ErrorCode.MEMORY_LIMIT);
         } else {
@@ -505,8 +505,7 @@ public final class LeaderTermState<Command, Event, State> {
      * wait for their acknowledgement instead.
      */
     private boolean logOutdatedResults(
-            LeaderSession session, QueuedCommand<Command, Event, State> queued, Effect<Event, State> effect)
-            throws CodecException {
+            LeaderSession session, QueuedCommand<Command> queued, Effect<Event, State> effect) throws CodecException {
         CommandOrigin origin = queued.origin;
         String entityId = queued.entityId;
         List<ReadOnlyResult> outdated = session.results().outdatedBy(entityId, origin.number());
@@ -562,8 +561,7 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     /** Proposes the events of {@code effect}, or rejects the command. Returns false if it has to wait in its session. */
-    private boolean propose(QueuedCommand<Command, Event, State> queued, Effect<Event, State> effect)
-            throws CodecException {
+    private boolean propose(QueuedCommand<Command> queued, Effect<Event, State> effect) throws CodecException {
         LeaderSession session = queued.session;
         CommandOrigin origin = queued.origin;
         String entityId = queued.entityId;

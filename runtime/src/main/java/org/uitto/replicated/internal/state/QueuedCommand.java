@@ -5,7 +5,7 @@ import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.LeaderSession;
 
 /** A command that the leader has accepted, until it is handled. */
-final class QueuedCommand<Command, Event, State> {
+final class QueuedCommand<Command> {
     /** Null for a command of the state machine itself, such as a timer's. */
     final @Nullable LeaderSession session;
 

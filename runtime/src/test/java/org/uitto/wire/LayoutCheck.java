@@ -2,10 +2,12 @@ package org.uitto.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
@@ -43,7 +45,12 @@ public final class LayoutCheck {
     }
 
     /** Asserts that corrupt bytes of {@code value} give an error or a value, with bounded allocation. */
-    public void mutations(Object value, long seed) throws KryoSerializationException {
+    public void mutations(Object value, long seed) {
+        // On a new thread, whose short stack makes the exceptions several times cheaper.
+        assertTimeoutPreemptively(Duration.ofMinutes(10), () -> readMutations(value, seed));
+    }
+
+    private void readMutations(Object value, long seed) throws KryoSerializationException {
         byte[] bytes = codec.toBytes(value);
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < MUTATIONS; i++) {

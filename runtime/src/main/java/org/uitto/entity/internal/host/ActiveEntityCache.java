@@ -149,14 +149,16 @@ final class ActiveEntityCache<Command> {
             return activate(record, id);
         }
         EntityActor<Command> actor = new EntityActor<>(system, id, home);
+        ActiveEntity<Command> activated = null;
         try {
-            ActiveEntity<Command> activated = activateWith(newInstance(actor), record);
+            activated = activateWith(newInstance(actor), record);
             activated.instance.createdInTerm = term;
             put(id, activated);
             return activated;
-        } catch (Throwable e) {
-            actor.stop();
-            throw e;
+        } finally {
+            if (activated == null) {
+                actor.stop();
+            }
         }
     }
 

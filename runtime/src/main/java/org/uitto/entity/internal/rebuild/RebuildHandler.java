@@ -25,6 +25,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
@@ -188,7 +189,7 @@ public final class RebuildHandler<Command> {
                     : replace(entities, id, record, job.replay);
         } catch (Throwable e) {
             cancel(id);
-            return new Outcome(Reply.of(e), List.of());
+            return new Outcome(Reply.of(ApplicationExceptionPolicy.contain(e)), List.of());
         }
     }
 

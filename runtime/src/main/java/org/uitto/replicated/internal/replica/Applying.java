@@ -45,7 +45,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
             } catch (Throwable e) {
                 return replica.applied.isReplaying() && GroupMemoryLimit.isOutOfMemory(e)
                         ? failForMemory("The state after index " + batch.lastIndex(), e)
-                        : fail("The committed entries " + batch, "applied", e);
+                        : fail("The committed entries " + batch, "applied", ApplicationExceptionPolicy.contain(e));
             }
             last = batch.last();
         }
@@ -74,7 +74,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
             String subject = "The snapshot of the state after index " + restored.index();
             return GroupMemoryLimit.isOutOfMemory(e)
                     ? failForMemory(subject + " (" + (restored.bytes().lengthBytes() >> 20) + " MiB serialized)", e)
-                    : fail(subject, "restored", e);
+                    : fail(subject, "restored", ApplicationExceptionPolicy.contain(e));
         }
         replica.events.onRestored();
         replica.repair.verification().end();
@@ -97,7 +97,10 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                 last = batch.last();
             }
         } catch (Throwable e) {
-            return fail("The state of the majority after index " + restored.index(), "installed", e);
+            return fail(
+                    "The state of the majority after index " + restored.index(),
+                    "installed",
+                    ApplicationExceptionPolicy.contain(e));
         }
         replica.snapshots.onRestored(restored.index(), restored.bytes().lengthBytes());
         boolean wasEqual = replica.applied.index() == beforeIndex && isEqual(before, replica.applied.state());

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.replica;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.EntryBatch;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -44,7 +45,7 @@ final class Following<Command, Event, State> extends Applying<Command, Event, St
         try {
             speculative = replica.applied.speculate(gained.uncommitted());
         } catch (Throwable e) {
-            return fail("The entries " + gained.uncommitted(), "applied", e);
+            return fail("The entries " + gained.uncommitted(), "applied", ApplicationExceptionPolicy.contain(e));
         }
         if (replica.applied.skipped().isBehind()) {
             // Proxies are not notified of this leader, because its replies would be wrong.

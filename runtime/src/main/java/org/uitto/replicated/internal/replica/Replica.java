@@ -210,8 +210,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     }
 
     /** Halts the replica, because committed data cannot be applied here and it must not serve an incorrect state. */
-    final Replica<Command, Event, State> fail(String subject, String action, Throwable thrown) {
-        Throwable cause = ApplicationExceptionPolicy.contain(thrown);
+    final Replica<Command, Event, State> fail(String subject, String action, Throwable cause) {
         String reason = subject + " cannot be " + action + " on this node: "
                 + (cause instanceof CodecException ? cause.getMessage() : cause)
                 + ". Is a class missing or not registered here, or does the event handler depend on more than its"

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Rehearsal;
@@ -26,6 +27,7 @@ import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 
 /** Tests the timers of a replicated actor on a simulated group, whose clocks start in 1970. */
+@Tag("thorough")
 class TimersTest {
     private static ReplicatedTestKit<Command, AlarmClock.Event, State> bells(int failures) {
         return ReplicatedTestKit.of("bells", () -> new AlarmClock(failures, isOrdered -> {}))

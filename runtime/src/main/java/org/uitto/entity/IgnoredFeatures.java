@@ -68,7 +68,7 @@ final class IgnoredFeatures {
             case "withMdc", "logMessages" -> "log in the command handler";
             case "retentionCriteria", "shouldSnapshot", "withRetention", "snapshotWhen" ->
                 "configure uitto.snapshot and uitto.events";
-            case "journalPluginId", "withJournalPluginId", "withSnapshotPluginId", "durableStateStorePluginId" ->
+            case "journalPluginId", "withJournalPluginId", "durableStateStorePluginId" ->
                 "the data is in the log of the group";
             case "Recovery.disabled" -> "an entity has its state until it is deleted";
             case "event-adapters" -> "override eventAdapter and tagsFor";

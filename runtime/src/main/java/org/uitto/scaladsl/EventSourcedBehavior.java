@@ -52,6 +52,7 @@ public class EventSourcedBehavior<Command, Event, State>
     private @Nullable PartialFunction<Tuple2<State, Signal>, Object> signalHandler;
     private @Nullable Integer stashCapacity;
     private @Nullable Recovery recovery;
+    private String snapshotPluginId = "";
 
     /** Creates a behavior; see {@link CommandHandler} and {@link EventHandler} for the rules of the functions. */
     public EventSourcedBehavior(
@@ -76,6 +77,7 @@ public class EventSourcedBehavior<Command, Event, State>
         this.signalHandler = original.signalHandler;
         this.stashCapacity = original.stashCapacity;
         this.recovery = original.recovery;
+        this.snapshotPluginId = original.snapshotPluginId;
         Inside.ignored(original).forEach(feature -> Inside.ignore(this, feature));
     }
 
@@ -174,9 +176,16 @@ public class EventSourcedBehavior<Command, Event, State>
         return Inside.ignore(this, "withJournalPluginId");
     }
 
-    /** Has no effect; see {@link #snapshotPluginId()}. */
+    /** Sets the {@link #snapshotPluginId()}. */
     public EventSourcedBehavior<Command, Event, State> withSnapshotPluginId(String id) {
-        return Inside.ignore(this, "withSnapshotPluginId");
+        EventSourcedBehavior<Command, Event, State> copy = copy();
+        copy.snapshotPluginId = id;
+        return copy;
+    }
+
+    @Override
+    public String snapshotPluginId() {
+        return snapshotPluginId;
     }
 
     /** Sets the {@link #stashCapacity()}. */

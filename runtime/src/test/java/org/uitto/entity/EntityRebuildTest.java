@@ -9,6 +9,7 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -65,9 +68,19 @@ class EntityRebuildTest {
                     uitto.snapshot-store.directory = "%1$s/snapshots"
                     """.formatted(folder.resolve(node)));
             ClusterSharding.get(system)
-                    .init(Entity.of(Till.KEY, context -> new Till(context.getEntityId(), release, system.ignoreRef())));
+                    .init(Entity.of(Till.KEY, context -> behavior(context.getEntityId(), release, system)));
         }
         cluster.startClient("client");
+    }
+
+    private static Behavior<Till.Pay> behavior(String id, Release release, ActorSystem<?> system) {
+        Till till = new Till(id, release, system.ignoreRef());
+        return !id.equals("ticking")
+                ? till
+                : Behaviors.withTimers(timers -> {
+                    timers.startTimerWithFixedDelay(new Till.Pay(1, system.ignoreRef()), Duration.ofMillis(100));
+                    return till;
+                });
     }
 
     @AfterEach
@@ -370,5 +383,48 @@ class EntityRebuildTest {
 
         assertEquals(101, pay("idle", 1));
         assertEquals(111, pay("failed", 1));
+    }
+
+    @Test
+    void aRunningEntityContinuesWithoutACommand() {
+        start("", "a");
+        pay("ticking", 1);
+
+        assertEquals(List.of(0L, 1L), counts(rebuild().run()));
+
+        int count = events("ticking").size();
+        waitAtMost(TIMEOUT).until(() -> events("ticking").size() > count + 2);
+    }
+
+    @Test
+    void reportsARemovalAndRestoresWhatAFaultyHandlerHasDeleted() {
+        start("", "a");
+        pay("removed", 5);
+        pay("deleted", 5);
+        joined(till("deleted").delete(TIMEOUT));
+        snapshot("a");
+        deploy(Release.NEGATING);
+        pay("closed", 5);
+        assertEquals(1, joined(rebuild().dryRun()).removedCount());
+        assertEquals(List.of(1L, 0L), counts(rebuild().run()));
+        snapshot("a");
+        deploy(Release.FIXED);
+
+        for (String id : List.of("removed", "closed")) {
+            assertEquals(0, pay(id, 0));
+            assertEquals(List.of(1L, 0L), counts(rebuild().only(id).run()));
+            assertEquals(6, pay(id, 1));
+        }
+        assertEquals(List.of(0L, 0L), counts(rebuild().only("deleted").run()));
+    }
+
+    @Test
+    void recoversMoreEntitiesThanItReplaysAtATime() {
+        start("", "a");
+        payAll(200, 1);
+        snapshot("a");
+        deploy(Release.IGNORING_SNAPSHOTS);
+
+        assertEquals(List.of(2L), payAll(200, 1));
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
@@ -10,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -21,10 +23,12 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
+import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.state.DurableStateBehavior;
 import org.uitto.replicated.state.Effect;
 
 /** The leader must reach the state of its followers, although the application's serializer changes the events. */
@@ -39,6 +43,8 @@ class LossySerializerTest {
     private static final EntityTypeKey<Object> KEY = EntityTypeKey.create(Object.class, "Sum");
 
     record Bound(int amount) {}
+
+    record Rounded(Part part) {}
 
     record Part(int amount) {}
 
@@ -71,6 +77,7 @@ class LossySerializerTest {
         @Override
         public void register(KryoRegistrations registrations) {
             registrations.register(Parts.class, 9101);
+            registrations.register(Rounded.class, 9103);
             registrations.register(Part.class, 9102, new ImmutableSerializer<Part>() {
                 @Override
                 public void write(Kryo kryo, Output output, Part part) {
@@ -127,6 +134,39 @@ class LossySerializerTest {
                                 .count());
             }
         }
+    }
+
+    @Test
+    void rejectsAStateThatItsSerializerChanges() {
+        for (Object state : List.of(new Bound(8), new Parts(List.of(new Part(8))))) {
+            RoundTripCheck check = new RoundTripCheck("state", KIT.system(), true, () -> 0);
+            assertThrows(RoundTripCheck.RoundTripException.class, () -> check.require(state, false));
+        }
+    }
+
+    private static class Latest extends DurableStateBehavior<Object, Rounded> {
+        Latest() {
+            super(PersistenceId.of("Sum", "id"));
+        }
+
+        @Override
+        public Rounded emptyState() {
+            return new Rounded(new Part(0));
+        }
+
+        @Override
+        public org.uitto.replicated.state.CommandHandler<Object, Rounded> commandHandler() {
+            return (state, next) -> Effect().persist((Rounded) next);
+        }
+    }
+
+    @Test
+    void acceptsADurableStateAsItIsStored() throws Exception {
+        Rounded state = new Rounded(new Part(1));
+        replicate(new Latest(), state);
+        replicate(
+                Entity.of(KEY, context -> new Latest()).hostBehavior(KIT.system()),
+                new ShardingEnvelope<>("id", state));
     }
 
     /** Runs a command 100 times, compares the leader's state with a follower's, and returns it. */

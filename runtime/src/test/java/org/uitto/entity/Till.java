@@ -39,6 +39,8 @@ final class Till extends EventSourcedBehavior<Till.Pay, Long, long[]> implements
         FAULTY,
         FIXED,
         THROWING,
+        /** Subtracts each payment. */
+        NEGATING,
         IGNORING_SNAPSHOTS,
         /** Cannot read the states of {@link #FAULTY}. */
         INCOMPATIBLE
@@ -85,7 +87,7 @@ final class Till extends EventSourcedBehavior<Till.Pay, Long, long[]> implements
             if (release == Release.THROWING && amount == POISON) {
                 throw new IllegalStateException("unlucky");
             }
-            sum[0] += release == Release.FAULTY ? 2 * amount : amount;
+            sum[0] += release == Release.FAULTY ? 2 * amount : release == Release.NEGATING ? -amount : amount;
             return sum;
         };
     }

@@ -43,19 +43,6 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
         return ValueDiff.find(original, copy, this).map(difference -> explain(original, difference));
     }
 
-    /** Returns whether the first difference follows from a declaration: a field is skipped, or has so wide a type that its object becomes a map. */
-    public boolean losesStructure(Object original, Object copy) {
-        return ValueDiff.find(original, copy, this)
-                .filter(difference -> difference.becomesMap()
-                        || difference.fields().stream().anyMatch(RoundTripComparisonRules::isSkipped))
-                .isPresent();
-    }
-
-    private static boolean isSkipped(Field field) {
-        return !ClassFields.isSerialized(field)
-                || StructuralChecksum.isIgnoredByJackson(field.getDeclaringClass(), field);
-    }
-
     @Override
     public boolean accepts(Object before, Object after) {
         Class<?> type = before.getClass();

@@ -60,10 +60,8 @@ public final class ValueDiff {
      * @param fields the fields on that path, outermost first
      * @param description what differs, such as {@code 3 becomes 0}
      * @param isByRule whether {@link Rules#inspect} found it
-     * @param becomesMap whether a map has replaced another kind of object
      */
-    public record Difference(
-            String path, List<Field> fields, String description, boolean isByRule, boolean becomesMap) {}
+    public record Difference(String path, List<Field> fields, String description, boolean isByRule) {}
 
     /** Two values to compare. The step from the parent is a field, or else an index or a key. */
     private record Pair(
@@ -348,16 +346,7 @@ public final class ValueDiff {
                 steps.push(step.parent() == null ? nameOf(step.before()) : "[" + text(step.key()) + "]");
             }
         }
-        return new Difference(
-                String.join("", steps),
-                List.copyOf(fields),
-                description,
-                isByRule,
-                pair.before() != null && !isMap(pair.before()) && isMap(pair.after()));
-    }
-
-    private static boolean isMap(@Nullable Object value) {
-        return value instanceof Map || value instanceof scala.collection.Map;
+        return new Difference(String.join("", steps), List.copyOf(fields), description, isByRule);
     }
 
     private static String nameOf(@Nullable Object value) {

@@ -142,22 +142,19 @@ public final class EventQueries {
             OffsetLengthCheck check =
                     lengthCheck("slices " + minSlice + " to " + maxSlice + " of " + entityType, start);
             SliceReader reader = reader(mode, check::eventsBySlices);
-            Source<Stored, NotUsed> stored = Source.from(typesNamed(entityType))
-                    .flatMapMerge(Integer.MAX_VALUE, type -> {
-                        // Entities are placed by the slice of their default persistence id; other ids are in all
-                        // groups.
-                        int first = hasDefaultIds(type) ? minSlice : 0;
-                        int last = hasDefaultIds(type) ? maxSlice : LAST_SLICE;
-                        boolean isNamed = type.entityType().equals(entityType)
-                                || type.key().name().equals(entityType);
-                        return read(reader, type.key(), first, last, start, event -> {
-                            String id = event.persistenceId(type.key());
-                            int slice = slices().sliceForPersistenceId(id);
-                            return slice >= minSlice
-                                    && slice <= maxSlice
-                                    && (isNamed || id.startsWith(entityType + "|"));
-                        });
-                    });
+            Source<Stored, NotUsed> stored = types.read(typesNamed(entityType), entityType, mode, type -> {
+                // Entities are placed by the slice of their default persistence id; other ids are in all
+                // groups.
+                int first = hasDefaultIds(type) ? minSlice : 0;
+                int last = hasDefaultIds(type) ? maxSlice : LAST_SLICE;
+                boolean isNamed = type.entityType().equals(entityType)
+                        || type.key().name().equals(entityType);
+                return read(reader, type.key(), first, last, start, event -> {
+                    String id = event.persistenceId(type.key());
+                    int slice = slices().sliceForPersistenceId(id);
+                    return slice >= minSlice && slice <= maxSlice && (isNamed || id.startsWith(entityType + "|"));
+                });
+            });
             return withOffsets(stored, start).map(envelope -> typed(envelope, entityType));
         });
     }
@@ -181,7 +178,8 @@ public final class EventQueries {
     }
 
     private static boolean hasDefaultIds(EntityTypeInfo type) {
-        return type.idPrefix().equals(Optional.of(type.key().name() + "|"));
+        return !type.entityType().equals(EntityTypeInfo.UNKNOWN)
+                && type.idPrefix().equals(Optional.of(type.key().name() + "|"));
     }
 
     /** Streams the events of one entity or actor, within inclusive sequence numbers. Events without a stored number are counted. */
@@ -241,7 +239,7 @@ public final class EventQueries {
                             : events.currentEvents(Object.class, name, EventOffset.NONE))
                     .map(next -> new Stored(setter, next.offset(), persistenceId, 0, next.event(), next.timestamp()));
         }
-        return Source.from(candidates).flatMapMerge(Integer.MAX_VALUE, type -> {
+        return types.read(candidates, PersistenceId.extractEntityType(persistenceId), mode, type -> {
             EntityTypeKey<?> key = type.key();
             SliceReader reader = type.idPrefix()
                     .map(prefix -> entityReader(persistenceId.substring(prefix.length()), mode))

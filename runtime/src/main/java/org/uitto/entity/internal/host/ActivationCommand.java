@@ -13,7 +13,10 @@ import org.uitto.entity.internal.actor.EntityActor;
 public record ActivationCommand<Command>(
         String entityId, @Nullable EntityActor<?> actor, Object message) implements EntityCommand<Command> {
     enum Step {
+        /** Starts the entity if it is still remembered or has stashed commands. */
         START,
+        /** Starts the entity if it still exists, after its state was replaced. */
+        RESUME,
 
         /** Handles the next command that the stash has released. */
         UNSTASH,

@@ -206,7 +206,10 @@ final class ActivationHandler<Command> {
         EntityActor<?> actor = command.actor();
         Object message = command.message();
         if (actor == null) {
-            return entities.mailboxOf(id).isEmpty() ? none : start(entities, id);
+            boolean isDue = message == Step.RESUME
+                    ? activations.owns(entities, id) && entities.findOwned(definition.key, id) != null
+                    : !entities.mailboxOf(id).isEmpty();
+            return isDue ? start(entities, id) : none;
         } else if (activation == null
                 || !activation.instance.actor().equals(actor)
                 || !activations.owns(entities, id)) {
@@ -284,7 +287,7 @@ final class ActivationHandler<Command> {
                 && entities.findOwned(definition.key, activation.id) == null;
         return Barriers.add(
                 isForgotten ? definition.Effect().persist(new Remembered(activation.id, false)) : none,
-                after -> activations.stopAndResume(activation, after, Duration.ZERO));
+                after -> activations.restart(activation, after));
     }
 
     /** Reports a message of an entity's actor that is lost. If it might succeed later, the entity restarts, as after a failed write in Pekko. */

@@ -96,6 +96,14 @@ final class Activations<Command> {
         mailboxes.addFirst(new ActivationCommand<>(id, null, Step.START));
     }
 
+    /** Stops an entity. One whose state was replaced while it was running starts again, even if it is not remembered. */
+    void restart(Activation<Command> activation, EntityTable entities) {
+        stopAndResume(activation, entities, Duration.ZERO);
+        if (activation.evicted != null && !activation.isPassivating) {
+            mailboxes.addFirst(new ActivationCommand<>(activation.id, null, Step.RESUME));
+        }
+    }
+
     /** Runs {@code task} on the replica's thread after {@code delay}, if this leadership lasts. */
     Cancellable after(Duration delay, Runnable task) {
         return context.system()

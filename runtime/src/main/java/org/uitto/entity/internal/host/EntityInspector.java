@@ -163,13 +163,16 @@ public final class EntityInspector<Command> {
     /**
      * Describes the type for the read journal.
      *
-     * @param isHosted false on a client, whose factory need not work at all; without an example, it assumes the default persistence ids
+     * @param isHosted false on a client, whose factory need not work at all; without an example, it assumes the default persistence ids,
+     *     except in queries by slices
      */
     public EntityTypeInfo info(boolean isHosted) {
         if (example == null) {
-            return isHosted
-                    ? new EntityTypeInfo(typeKey, true, Optional.empty(), EntityTypeInfo.UNKNOWN)
-                    : new EntityTypeInfo(typeKey, true, Optional.of(typeKey.persistenceIdOf("")), typeKey.name());
+            return new EntityTypeInfo(
+                    typeKey,
+                    true,
+                    isHosted ? Optional.empty() : Optional.of(typeKey.persistenceIdOf("")),
+                    EntityTypeInfo.UNKNOWN);
         }
         String persistenceId = persistenceIdOf(example, exampleId);
         Optional<String> prefix = persistenceId.endsWith(exampleId)

@@ -1,8 +1,12 @@
 package org.uitto.entity.internal.rebuild;
 
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +35,7 @@ public final class EntityRecovery<Command> {
     private static final int MAX_REMEMBERED = 100_000;
 
     private static final int MAX_WARNINGS = 20;
+    private static final int MAX_REPLAYS = 64;
 
     /** The next step of an entity's recovery. The leader sends it to itself, so it is never serialized. */
     public record Recover<Command>(String entityId) implements EntityCommand<Command> {}
@@ -47,6 +52,11 @@ public final class EntityRecovery<Command> {
 
     /** Of this leadership; the least recently used first. */
     private final Map<String, Phase> phases = new LinkedHashMap<>(16, 0.75f, true);
+
+    private final Set<String> replaying = new HashSet<>();
+
+    /** The entities that are held until fewer than {@link #MAX_REPLAYS} are replaying. */
+    private final Queue<String> waiting = new ArrayDeque<>();
 
     private @Nullable RecoveryPolicy policy;
     private @Nullable Mailboxes<EntityCommand<Command>> mailboxes;
@@ -76,6 +86,8 @@ public final class EntityRecovery<Command> {
     public void onLeadership(@Nullable Mailboxes<EntityCommand<Command>> ofTerm) {
         mailboxes = ofTerm;
         phases.clear();
+        replaying.clear();
+        waiting.clear();
         if (groupRebuild != null) {
             groupRebuild.cancel(false);
         }
@@ -135,10 +147,14 @@ public final class EntityRecovery<Command> {
 
     /** Rebuilds the whole group, because the replicas would otherwise disagree on the entities that get no command. */
     public void repairIfDisputed(EntityTable entities) {
-        if (policy == RecoveryPolicy.ALWAYS
+        if (groupRebuild != null
+                && groupRebuild.isDone()
+                && !context.isDisputed().getAsBoolean()) {
+            groupRebuild = null;
+        } else if (policy == RecoveryPolicy.ALWAYS
                 && mailboxes != null
                 && context.hasFourthVersion()
-                && !context.isStateTrusted().getAsBoolean()
+                && context.isDisputed().getAsBoolean()
                 && (groupRebuild == null || groupRebuild.isCompletedExceptionally())) {
             SliceRange range = entities.rangeOrAll();
             LOG.warn(
@@ -155,7 +171,12 @@ public final class EntityRecovery<Command> {
         if (phases.remove(id, Phase.WRITING)) {
             return refuse(id, "the leader has rejected its state, because of its size or the memory limit");
         }
-        RebuildHandler.Outcome outcome = rebuilds.advance(entities, id);
+        if (replaying.size() >= MAX_REPLAYS && !replaying.contains(id)) {
+            Objects.requireNonNull(mailboxes).hold(id);
+            waiting.add(id);
+            return rebuilds.effects.none();
+        }
+        RebuildHandler.Outcome outcome = advance(entities, id);
         switch (outcome.reply().status()) {
             case PENDING -> {
                 return holdWhileReading(command);
@@ -163,7 +184,7 @@ public final class EntityRecovery<Command> {
             case REFUSED -> {
                 return refuse(id, outcome.reply().text());
             }
-            case CHANGED -> {
+            case CHANGED, REMOVED -> {
                 remember(id, Phase.WRITING);
                 return Barriers.add(rebuilds.effects.persist(outcome.events()), after -> remember(id, Phase.RECOVERED));
             }
@@ -171,6 +192,25 @@ public final class EntityRecovery<Command> {
             default -> remember(id, Phase.RECOVERED);
         }
         return rebuilds.effects.none();
+    }
+
+    /** Advances a replay. If it ends, also by an exception, the next waiting entity takes its place. */
+    private RebuildHandler.Outcome advance(EntityTable entities, String id) {
+        replaying.remove(id);
+        try {
+            RebuildHandler.Outcome outcome = rebuilds.advance(entities, id);
+            if (outcome.reply().status() == RebuildCommand.Status.PENDING) {
+                replaying.add(id);
+            }
+            return outcome;
+        } finally {
+            if (mailboxes != null && replaying.size() < MAX_REPLAYS && !waiting.isEmpty()) {
+                String next = waiting.remove();
+                replaying.add(next);
+                mailboxes.addFirst(new Recover<>(next));
+                mailboxes.release(next);
+            }
+        }
     }
 
     private Effect<EntityEvent, EntityTable> holdWhileReading(Recover<Command> command) {

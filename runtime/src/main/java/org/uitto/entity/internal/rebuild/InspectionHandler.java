@@ -25,6 +25,9 @@ final class InspectionHandler {
     /** Bounds the pages of readers that have gone. */
     private static final int MAX_PAGES = 32;
 
+    /** A state may be mutable, so it is rendered on the replica's thread, which this protects. */
+    private static final int MAX_STATE_CHARACTERS = 4_000_000;
+
     private record PageKey(long readerId, String entityId, HistoryPosition from) {}
 
     private final ActorSystem<?> system;
@@ -66,8 +69,8 @@ final class InspectionHandler {
             return Reply.of(Status.REFUSED, failed.failure().text());
         }
         try {
-            return Reply.of(Status.FOUND, JsonWriter.toJson(record.state(KryoCodec.get(system))));
-        } catch (KryoSerializationException e) {
+            return Reply.of(Status.FOUND, JsonWriter.toJson(record.state(KryoCodec.get(system)), MAX_STATE_CHARACTERS));
+        } catch (KryoSerializationException | IllegalArgumentException e) {
             return Reply.of(e);
         }
     }

@@ -28,15 +28,32 @@ final class JsonWriter {
     private final StringBuilder json = new StringBuilder();
     private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private JsonWriter() {}
+    private final int maxLength;
+
+    private JsonWriter(int maxLength) {
+        this.maxLength = maxLength;
+    }
 
     static String toJson(@Nullable Object value) {
-        JsonWriter writer = new JsonWriter();
+        return toJson(value, Integer.MAX_VALUE);
+    }
+
+    /** Gives up with an {@link IllegalArgumentException} at about {@code maxLength} characters. */
+    static String toJson(@Nullable Object value, int maxLength) {
+        JsonWriter writer = new JsonWriter(maxLength);
         writer.write(value);
         return writer.json.toString();
     }
 
+    private void requireRoom(int length) {
+        if (length > maxLength - json.length()) {
+            throw new IllegalArgumentException("its JSON exceeds " + maxLength
+                    + " characters. Query the entity with a command, or list its events.");
+        }
+    }
+
     private void write(@Nullable Object value) {
+        requireRoom(1);
         if (value == null || value instanceof Boolean || isJsonNumber(value)) {
             json.append(value);
         } else if (value instanceof Done) { // The stored form of a null state.
@@ -118,6 +135,7 @@ final class JsonWriter {
     }
 
     private void writeString(String text) {
+        requireRoom(text.length());
         json.append('"');
         text.codePoints().forEach(each -> {
             if (Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE) {

@@ -66,6 +66,8 @@ public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
         /** No replica has served the events. The text is the error. */
         UNAVAILABLE,
         /** The text is the address of the node. */
-        LOGIN_REQUIRED
+        LOGIN_REQUIRED,
+        /** The entity exists, but its recomputed state counts as deleted. */
+        REMOVED
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
@@ -165,16 +166,12 @@ public final class RebuildHandler<Command> {
                 List.of(new PostCommitSideEffect.Run<>(state -> onStarted.accept(job.read(appliedIndex)), true)));
     }
 
-    /** Starts the replay of an entity, or finishes it if it is ready. */
+    /** Starts the replay of an entity, or finishes it if it is ready. An absent one is replayed too, because a faulty handler may have deleted it. */
     Outcome advance(EntityTable entities, String id) {
         EntityRecord record = entities.findOwned(key, id);
-        if (record == null) { // In a dispute, other replicas may have it.
-            return new Outcome(
-                    Reply.of(Status.ABSENT, ""),
-                    context.isStateTrusted().getAsBoolean() ? List.of() : List.of(RebuiltState.event(id, 0, null)));
-        }
-        long lastSequenceNr =
-                record instanceof FailedEntityRecord failed ? failed.lastSequenceNr() : record.sequenceNr();
+        long lastSequenceNr = record instanceof FailedEntityRecord failed
+                ? failed.lastSequenceNr()
+                : record == null ? 0 : record.sequenceNr();
         try {
             ReplayJob<Command> job = jobs.computeIfAbsent(
                     id, absent -> new ReplayJob<>(id, new EntityReplay<>(behaviors.apply(id), codec), history, codec));
@@ -183,7 +180,7 @@ public final class RebuildHandler<Command> {
                 return Outcome.of(Status.PENDING, "");
             }
             jobs.remove(id);
-            Optional<String> refusal = job.replay.refusal(lastSequenceNr);
+            Optional<String> refusal = job.replay.refusal(record == null ? job.replay.sequenceNr() : lastSequenceNr);
             return refusal.isPresent()
                     ? Outcome.of(Status.REFUSED, refusal.get())
                     : replace(entities, id, record, job.replay);
@@ -193,20 +190,28 @@ public final class RebuildHandler<Command> {
         }
     }
 
-    private Outcome replace(EntityTable entities, String id, EntityRecord record, EntityReplay<Command> replay)
+    private Outcome replace(
+            EntityTable entities, String id, @Nullable EntityRecord record, EntityReplay<Command> replay)
             throws KryoSerializationException {
         RestingValue state = replay.serialized();
         List<EntityEvent> events = new ArrayList<>(List.of(RebuiltState.event(id, replay.sequenceNr(), state)));
+        if (state == null) {
+            // In a dispute, other replicas may have an entity that the leader lacks.
+            return new Outcome(
+                    Reply.of(record == null ? Status.ABSENT : Status.REMOVED, ""),
+                    record != null || context.isDisputed().getAsBoolean() ? events : List.of());
+        }
         boolean hasFailed = record instanceof FailedEntityRecord;
+        long[] running = record == null ? EntityRecord.NO_TIMERS : record.times();
         ImportOffset imported = entities.imports().find(key.sliceOf(id), id);
         // Only the last batch of an import starts the timers, because an event of the entity's own would end the
         // import.
-        boolean mayBeImporting = imported != null && !imported.isClosed() && !hasFailed && record.times().length == 0;
-        long[] times = replay.times(record.times(), context.clock().getAsLong());
+        boolean mayBeImporting = imported != null && !imported.isClosed() && !hasFailed && running.length == 0;
+        long[] times = replay.times(running, context.clock().getAsLong());
         if (times.length > 0 && !mayBeImporting) {
             events.add(EntityRecord.timersSet(id, times));
         }
-        boolean isSame = state != null && !hasFailed && record.hasStateOf(new EntityRecord(state), codec);
+        boolean isSame = record != null && !hasFailed && record.hasStateOf(new EntityRecord(state), codec);
         return new Outcome(Reply.of(isSame ? Status.UNCHANGED : Status.CHANGED, ""), events);
     }
 }

@@ -99,7 +99,8 @@ public final class RebuildRun {
 
     private RebuildReport report(Map<String, String> refusals, int slice) {
         return new RebuildReport(
-                counts.getOrDefault(Status.CHANGED, 0L),
+                counts.getOrDefault(Status.CHANGED, 0L) + counts.getOrDefault(Status.REMOVED, 0L),
+                counts.getOrDefault(Status.REMOVED, 0L),
                 counts.getOrDefault(Status.UNCHANGED, 0L),
                 counts.getOrDefault(Status.REFUSED, 0L),
                 refusals,

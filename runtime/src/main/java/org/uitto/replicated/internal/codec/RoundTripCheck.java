@@ -32,8 +32,8 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
  * Scans of large collections, and checks of values without a new class, are paid from a budget of 0.1 % of the elapsed time. Costs
  * are estimated, not measured, so that a simulation stays deterministic.
  *
- * <p>A sample never rejects a value, and only logs what it finds. A change by a serializer that the application has chosen is accepted
- * with a warning. Not thread-safe.
+ * <p>What the budget pays for never rejects a value, and only logs what it finds. A change of an event or a reply by a serializer that the
+ * application has chosen is accepted with a warning. Not thread-safe.
  */
 public final class RoundTripCheck {
     private static final long BUDGET_NANOS_PER_MILLI = 1_000;
@@ -82,7 +82,11 @@ public final class RoundTripCheck {
     private final boolean isPayload;
     private final LongSupplier clock;
     private final KryoCodec kryo;
-    private final RoundTripCandidateFinder sites;
+    private final RoundTripCandidateFinder requiredSites;
+
+    /** Separate, so that the budget has no influence on which values must pass a check. */
+    private final RoundTripCandidateFinder sampledSites;
+
     private final Set<String> unchecked;
     private final int maxObjects;
     private final ChosenSerializers chosen;
@@ -104,15 +108,20 @@ public final class RoundTripCheck {
         this.isPayload = isPayload;
         this.clock = clock;
         this.kryo = KryoCodec.get(system);
-        this.sites = new RoundTripCandidateFinder(
+        this.requiredSites = newFinder(role, kryo);
+        this.sampledSites = newFinder(role, kryo);
+        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
+        this.chosen = new ChosenSerializers(system, isPayload, unchecked);
+        this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
+    }
+
+    private static RoundTripCandidateFinder newFinder(String role, KryoCodec kryo) {
+        return new RoundTripCandidateFinder(
                 type -> kryo.hasCustomSerializer(type) || ProtobufMessages.includes(type),
                 type -> !role.equals("state")
                         && !kryo.hasCustomSerializer(type)
                         && RecordAnalysis.computesComponents(type),
                 kryo.limits().maxDepth());
-        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
-        this.chosen = new ChosenSerializers(system, isPayload, unchecked);
-        this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
     }
 
     /**
@@ -126,25 +135,21 @@ public final class RoundTripCheck {
         boolean isSampled = --valuesUntilPoll < 0 && poll();
         boolean hasPassed = false;
         try {
-            int visited = sites.scan(value, isSuspect || creditNanos > 0 ? MAX_ELEMENTS : FREE_ELEMENTS);
-            if (!isSuspect && visited > FREE_ELEMENTS && creditNanos > 0) {
-                creditNanos -= visited * SCAN_NANOS_PER_ELEMENT;
-            }
-            boolean isDue = sites.isDue();
-            boolean isRequired = isDue || (sites.hasWatchedClass() && chosen.boundTo(value) == null);
-            if ((isRequired || isSampled)
-                    && !unchecked.contains(value.getClass().getName())) {
-                if (isRequired) {
-                    check(value, true);
-                } else {
-                    sample(value);
-                }
+            int visited = requiredSites.scan(value, isSuspect ? MAX_ELEMENTS : FREE_ELEMENTS);
+            if (needsCheck(value, requiredSites)) {
+                check(value, requiredSites, true);
+            } else {
+                sample(value, !isSuspect && visited >= FREE_ELEMENTS && creditNanos > 0, isSampled);
             }
             hasPassed = true;
-            return isDue;
+            return requiredSites.isDue();
         } finally {
-            sites.finish(hasPassed);
+            requiredSites.finish(hasPassed);
         }
+    }
+
+    private boolean needsCheck(Object value, RoundTripCandidateFinder sites) {
+        return sites.isDue() || (sites.hasWatchedClass() && chosen.boundTo(value) == null);
     }
 
     /** Adds the credit earned since the last call, and returns whether there is a surplus for a sample. */
@@ -157,14 +162,25 @@ public final class RoundTripCheck {
         return creditNanos == MAX_CREDIT_NANOS;
     }
 
-    private void sample(Object value) {
+    private void sample(Object value, boolean scans, boolean isSampled) {
+        if (!scans && !isSampled) {
+            return;
+        }
         try {
-            check(value, false);
+            if (scans) {
+                creditNanos -= sampledSites.scan(value, MAX_ELEMENTS) * SCAN_NANOS_PER_ELEMENT;
+            }
+            boolean isDue = needsCheck(value, sampledSites);
+            if (isDue || isSampled) {
+                check(value, sampledSites, isDue);
+            }
         } catch (RoundTripException e) {
             warnOnce(
                     value,
                     e.getMessage()
                             + " A sample found this, so the command was accepted, and the replicas may diverge.");
+        } finally {
+            sampledSites.finish(true);
         }
     }
 
@@ -175,7 +191,10 @@ public final class RoundTripCheck {
         }
     }
 
-    private void check(Object value, boolean isDue) {
+    private void check(Object value, RoundTripCandidateFinder sites, boolean isDue) {
+        if (unchecked.contains(value.getClass().getName())) {
+            return;
+        }
         int max = isDue ? maxObjects : Math.min(maxObjects, MAX_SAMPLED_OBJECTS);
         int size = ValueSize.estimate(value, max);
         if (!isDue) {
@@ -250,10 +269,12 @@ public final class RoundTripCheck {
         throw new RoundTripException(subject(whole) + " would not be read back as it was: " + loss.get());
     }
 
-    /** A state must not lose a field or a class, because the replicas would lose it at different times. */
+    /** A state must not change, because the replicas read it back at different times. One that is also the event has been read back already. */
     private boolean isChosenLoss(@Nullable Serializer serializer, Object value, Object copy) {
-        if (serializer != null) {
-            return !role.equals("state") || !rules(serializer).losesStructure(value, copy);
+        if (role.equals("state")) {
+            return false;
+        } else if (serializer != null) {
+            return true;
         }
         Set<String> accepted = new HashSet<>(unchecked);
         accepted.addAll(chosen.handWritten());

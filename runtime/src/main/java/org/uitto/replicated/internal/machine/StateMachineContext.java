@@ -16,6 +16,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
  * @param protocolVersion the version that the group has agreed on; see {@link ProtocolVersionAware}
  * @param isMemoryFull whether a member of the group has reached its memory limit
  * @param isStateTrusted whether the committed state is complete, and not known to have diverged
+ * @param isDisputed whether the replicas' states differ, and none has a majority
  * @param changes receives every change that a handler makes to a state; null except in the test kit
  */
 public record StateMachineContext(
@@ -24,10 +25,12 @@ public record StateMachineContext(
         IntSupplier protocolVersion,
         BooleanSupplier isMemoryFull,
         BooleanSupplier isStateTrusted,
+        BooleanSupplier isDisputed,
         MutableStateCopier.@Nullable Listener changes) {
     /** Returns the context of a state machine without a replica. */
     public static StateMachineContext standalone(ActorSystem<?> system, LongSupplier clock) {
-        return new StateMachineContext(system, clock, () -> ProtocolVersion.PRESENT, () -> false, () -> true, null);
+        return new StateMachineContext(
+                system, clock, () -> ProtocolVersion.PRESENT, () -> false, () -> true, () -> false, null);
     }
 
     public boolean hasThirdVersion() {
@@ -39,6 +42,7 @@ public record StateMachineContext(
     }
 
     StateMachineContext reportingTo(MutableStateCopier.@Nullable Listener listener) {
-        return new StateMachineContext(system, clock, protocolVersion, isMemoryFull, isStateTrusted, listener);
+        return new StateMachineContext(
+                system, clock, protocolVersion, isMemoryFull, isStateTrusted, isDisputed, listener);
     }
 }

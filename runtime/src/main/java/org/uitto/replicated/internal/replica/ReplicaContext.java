@@ -83,7 +83,13 @@ final class ReplicaContext<Command, Event, State> {
         this.memory = new GroupMemoryLimit(
                 self, actor, scheduler, this::leaderContact, peers.network(), setup.version()::get);
         this.machine = definition.create(new StateMachineContext(
-                system, setup.clock(), setup.version()::get, memory::isReached, this::isStateTrusted, null));
+                system,
+                setup.clock(),
+                setup.version()::get,
+                memory::isReached,
+                this::isStateTrusted,
+                this::isDisputed,
+                null));
         this.codec = new ValueCodec(system);
         this.applied = new CommittedState<>(machine, codec, this::logOmission);
         applied.checkRoomWith(memory::requireRoom);
@@ -150,6 +156,10 @@ final class ReplicaContext<Command, Event, State> {
 
     void completeTransfers(TransferOutcome.Result result) {
         requests.onTransferEnded(new TransferOutcome(result, leader.node()));
+    }
+
+    private boolean isDisputed() {
+        return repair.dispute().isPresent();
     }
 
     private boolean isStateTrusted() {

@@ -37,9 +37,9 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
         int holdCount;
 
         @Nullable
-        QueuedCommand<Command> first(Predicate<Command> isAllowed) {
+        QueuedCommand<Command> first(Predicate<QueuedCommand<Command>> isAllowed) {
             for (QueuedCommand<Command> queued : commands) {
-                if (isAllowed.test(queued.command)) {
+                if (isAllowed.test(queued)) {
                     return queued;
                 }
             }
@@ -163,7 +163,7 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
 
     /** Removes and returns the next allowed command whose turn has come; null if there is none. */
     @Nullable
-    QueuedCommand<Command> poll(Predicate<Command> isAllowed) {
+    QueuedCommand<Command> poll(Predicate<QueuedCommand<Command>> isAllowed) {
         for (Iterator<@Nullable String> turns = ready.iterator(); turns.hasNext(); ) {
             Mailbox mailbox = Objects.requireNonNull(byEntity.get(turns.next()));
             QueuedCommand<Command> next = mailbox.first(isAllowed);

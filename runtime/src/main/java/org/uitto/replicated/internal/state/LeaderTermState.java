@@ -283,17 +283,20 @@ public final class LeaderTermState<Command, Event, State> {
         return mailboxes;
     }
 
-    /** Handles the commands in the mailboxes whose turn has come. */
+    /** Handles the commands in the mailboxes whose turn has come. In a dispute, those of clients are rejected, and the leader's own wait. */
     public void handleQueued() {
         advanceTime();
         while (!isFull()) {
             QueuedCommand<Command> next = setup.dispute().get().isEmpty()
                     ? mailboxes.poll(any -> true)
-                    : mailboxes.poll(command -> machine.isAllowedInDispute(speculative, command));
+                    : mailboxes.poll(queued ->
+                            queued.session != null || machine.isAllowedInDispute(speculative, queued.command));
             if (next == null) {
                 return;
             } else if (next.isGivenUp()) {
                 next.origin.handling().ended("given-up");
+            } else if (setup.dispute().get().isPresent() && !machine.isAllowedInDispute(speculative, next.command)) {
+                reject(next, Rejection.of(setup.dispute().get().orElseThrow()));
             } else {
                 runHandler(next);
             }

@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.rebuild;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -44,5 +45,11 @@ class JsonWriterTest {
         cyclic.add(Optional.of(cyclic));
 
         assertJson("['\\'\\\\\\u000a','(cyclic or too deeply nested)']", cyclic);
+    }
+
+    @Test
+    void givesUpAtTheLimit() {
+        assertThrows(IllegalArgumentException.class, () -> JsonWriter.toJson(new int[100], 50));
+        assertThrows(IllegalArgumentException.class, () -> JsonWriter.toJson("x".repeat(100), 50));
     }
 }

@@ -319,11 +319,18 @@ final class RoundTripCheckTest {
 
     @Test
     void findsAClassThatFirstAppearsDeepInsideAValue() {
-        useUpFirstChecks(new Shelf(List.of(new Box(Optional.of("a"))), ""));
+        useUpFirstChecks(new Shelf(new ArrayList<>(List.of(new Box(Optional.of("a")))), ""));
         List<Object> boxes = new ArrayList<>(Collections.nCopies(500, new Box(Optional.of("a"))));
         boxes.add(new Box(Optional.of(new Cents(1))));
 
-        String message = refusalOf(new Shelf(boxes, ""));
+        try (LoggedLines log = new LoggedLines(ActorSystem.class)) {
+            for (int i = 0; i < 10; i++) {
+                assertFalse(check.require(new Shelf(boxes, ""), false));
+            }
+            assertTrue(log.all().toString().contains("Shelf.boxes[500]"), "A scan from the budget only warns");
+        }
+        String message = assertThrows(RoundTripException.class, () -> check.require(new Shelf(boxes, ""), true))
+                .getMessage();
 
         assertTrue(message.contains("Shelf.boxes[500].content[0].amount"), message);
     }

@@ -38,7 +38,7 @@ public final class RebuildCommand extends ClusterCommand {
     @Option(names = "--yes", description = "Replace the states.")
     private boolean yes;
 
-    private volatile RebuildReport latest = new RebuildReport(0, 0, 0, Map.of(), 0, Optional.empty());
+    private volatile RebuildReport latest = new RebuildReport(0, 0, 0, 0, Map.of(), 0, Optional.empty());
     private long printedAtNanos = System.nanoTime() - PROGRESS_INTERVAL_NANOS;
 
     @Override
@@ -91,8 +91,9 @@ public final class RebuildCommand extends ClusterCommand {
     }
 
     private String counts() {
-        return latest.changedCount() + (yes ? " changed, " : " would change, ") + latest.unchangedCount()
-                + " unchanged, " + latest.refusedCount() + " refused";
+        return latest.changedCount() + (yes ? " changed" : " would change")
+                + (latest.removedCount() == 0 ? ", " : " (" + latest.removedCount() + " by removal), ")
+                + latest.unchangedCount() + " unchanged, " + latest.refusedCount() + " refused";
     }
 
     private JsonLine json(String result) {
@@ -102,6 +103,7 @@ public final class RebuildCommand extends ClusterCommand {
                 .put("changed", latest.changedCount())
                 .put("unchanged", latest.unchangedCount())
                 .put("refused", latest.refusedCount())
+                .put("removed", latest.removedCount())
                 .put("percent", latest.percent())
                 .put("last_id", latest.lastId());
     }

@@ -49,7 +49,7 @@ class AgreedVersionTest {
 
     @Test
     void runsEachActionOnceWhenItsVersionIsReached() {
-        AgreedProtocolVersion version = new AgreedProtocolVersion();
+        AgreedProtocolVersion version = new AgreedProtocolVersion(() -> {});
         List<String> ran = new ArrayList<>();
         version.whenAtLeast(2, () -> ran.add("second"));
         version.whenAtLeast(3, () -> ran.add("third"));

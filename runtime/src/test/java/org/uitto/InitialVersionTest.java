@@ -1,6 +1,8 @@
 package org.uitto;
 
+import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.uitto.log.ProtocolVersion.PRESENT;
 
 import com.typesafe.config.ConfigFactory;
@@ -9,8 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.journal.JournalAccess;
 import org.uitto.log.MembershipChange;
+import org.uitto.node.internal.ArteryRemoting;
 
 /** Tests the protocol version that new groups of real nodes start with. */
 class InitialVersionTest {
@@ -123,6 +131,7 @@ class InitialVersionTest {
                 .toCompletableFuture()
                 .join();
         cluster.stop("a");
+
         Restore.to(cluster.settingsOf("a", disk("restored")), BackupChain.endingWith(backup));
         restart("a", disk("restored"));
 
@@ -147,5 +156,27 @@ class InitialVersionTest {
 
         replies.forEach(reply ->
                 assertEquals(value.length(), reply.toCompletableFuture().join()));
+    }
+
+    /** An earlier release may use the disk next, and would not update the record. */
+    @Test
+    void aNodeWithoutGroupsRecordsNoVersion() {
+        restart("a", disk("a"));
+        ActorSystem<?> empty = cluster.system("a");
+        AdminClient admin = new AdminClient(empty, UittoSettings.of(empty), new ArteryRemoting(empty));
+        waitAtMost(TIMEOUT)
+                .until(() -> admin.directory(cluster.contact("a"), TIMEOUT)
+                        .toCompletableFuture()
+                        .join()
+                        .version()
+                        .equals(OptionalInt.of(PRESENT)));
+        restart("a", disk("a"));
+
+        List<String> ids = JournalAccess.of(Adapter.toClassic(cluster.system("a")), "uitto.journal")
+                .thenCompose(JournalAccess::store)
+                .toCompletableFuture()
+                .join()
+                .persistenceIds();
+        assertFalse(ids.contains("uitto/protocol/version/a"), ids::toString);
     }
 }

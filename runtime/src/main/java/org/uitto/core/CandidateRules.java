@@ -52,7 +52,7 @@ public final class CandidateRules extends Rules<Candidate> {
         Set<NodeId> granted = new TreeSet<>(state.granted());
         granted.add(voter);
         boolean knowsVersion = node.log().configurationIndex() > 0
-                || ProtocolUpgradeRules.initialVersion(node).isPresent();
+                || ProtocolUpgradeRules.initialVersion(node, state.term()).isPresent();
         return node.configuration().isQuorum(granted) && knowsVersion
                 ? becomeLeader()
                 : Transition.to(new Candidate(state.current(), state.commitIndex(), granted));
@@ -94,7 +94,8 @@ public final class CandidateRules extends Rules<Candidate> {
         StorageRecord record = node.storages().record();
         Configuration configuration = node.configuration()
                 .with(node.self(), record.own())
-                .speaking(ProtocolUpgradeRules.initialVersion(node).orElseThrow());
+                .speaking(
+                        ProtocolUpgradeRules.initialVersion(node, state.term()).orElseThrow());
         for (Map.Entry<NodeId, StorageId> peer : record.peers().entrySet()) {
             if (configuration.voters().contains(peer.getKey())) {
                 configuration = configuration.with(peer.getKey(), peer.getValue());

@@ -20,14 +20,24 @@ import org.uitto.log.ProtocolVersion;
  */
 record ProtocolUpgradeRules(NodeView node, Set<NodeId> responsive) {
 
-    /** Returns the version of a new group: the highest that all members accept. Empty if that depends on one that has declared none. */
-    static OptionalInt initialVersion(NodeView node) {
+    /** The number of terms in which the first leader needs the declarations of all members. */
+    private static final int TERMS_TO_WAIT = 3;
+
+    /**
+     * Returns the version of a new group: the highest that all members accept. If a member has declared none, the result is empty in
+     * the first terms, and then the lowest possible version, so that a majority can elect a leader.
+     */
+    static OptionalInt initialVersion(NodeView node, long term) {
         SortedSet<Integer> declared = new TreeSet<>(Set.of(node.storages().initialVersion()));
         node.configuration()
                 .peersOf(node.self())
                 .forEach(peer -> declared.add(node.storages().versionOf(peer)));
         if (declared.contains(ProtocolVersion.FIRST)) {
             return OptionalInt.of(ProtocolVersion.FIRST);
+        }
+        if (term > TERMS_TO_WAIT && node.storages().initialVersion() != 0 && declared.remove(0)) {
+            // All members of the group of a split support the version that introduced splits.
+            declared.add(node.limits().compactsFirstEntry() ? ProtocolVersion.THIRD : ProtocolVersion.FIRST);
         }
         return declared.contains(0) ? OptionalInt.empty() : OptionalInt.of(declared.first());
     }

@@ -82,6 +82,11 @@ final class ClusterVersion {
         determine();
     }
 
+    /** Assumes the first version until a log shows a higher one, because the journal may have logs of any release. */
+    void onJournalFailure() {
+        onRecord(ProtocolVersion.FIRST);
+    }
+
     /** A new group keeps its start permit until it has a leader, so it must not wait for the new groups behind it. */
     private Set<GroupId> permitted() {
         Set<GroupId> groups = new HashSet<>(started.get());

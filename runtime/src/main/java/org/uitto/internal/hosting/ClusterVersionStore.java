@@ -16,7 +16,8 @@ import scala.Option;
  * the logs have the version too, and it is saved again after the next start.
  */
 final class ClusterVersionStore extends LogJournalActor {
-    private static final int NO_RECORD = -1;
+    /** Also the version of a node without groups, which is not stored: an earlier release may add logs later. */
+    private static final int NO_RECORD = 0;
 
     private final NodeId node;
     private final ClusterVersion owner;
@@ -49,13 +50,17 @@ final class ClusterVersionStore extends LogJournalActor {
 
     @Override
     public void onRecoveryFailure(Throwable cause, Option<Object> event) {
-        written = NO_RECORD; // The replicas report a journal that fails.
-        report();
+        owner.onJournalFailure(); // The replicas report a journal that fails.
     }
 
     private void report() {
         if (written == NO_RECORD) {
-            StoredGroups.list(Adapter.toTyped(getContext().getSystem()), node).thenAccept(owner::onNoRecord);
+            StoredGroups.list(Adapter.toTyped(getContext().getSystem()), node)
+                    .thenAccept(owner::onNoRecord)
+                    .exceptionally(failure -> {
+                        owner.onJournalFailure();
+                        return null;
+                    });
         } else {
             owner.onRecord(written);
         }

@@ -59,12 +59,12 @@ final class GroupAbsenceCheck {
                 : CompletableFuture.completedFuture(true);
     }
 
-    /** A node of a release before 0.4 reports a version only in the status of a replica. */
-    private CompletionStage<Integer> versionOf(String contact, Groups directory) {
+    /** A node of a release before 0.4 reports the version in use only in the status of a replica. */
+    CompletionStage<Integer> versionOf(String contact, Groups directory) {
         return directory.version().isPresent() || directory.groups().isEmpty()
                 ? CompletableFuture.completedFuture(directory.version().orElse(ProtocolVersion.FIRST))
                 : admin.status(directory.groups().get(0), contact, false, TIMEOUT)
-                        .thenApply(status -> status.group().version());
+                        .thenApply(status -> status.group().configuration().version());
     }
 
     private static boolean isEmpty(GroupStatus status) {

@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -199,7 +200,7 @@ final class ReplicaFactory {
         private final Configuration bootstrap;
         private final ReplicatedBehavior<?, ?, ?> behavior;
         private final GroupContacts contacts;
-        private final AgreedProtocolVersion version = new AgreedProtocolVersion();
+        private final AgreedProtocolVersion version;
         private final RemovalObserver removal;
         private final ReplicaInstrumentation instrumentation;
 
@@ -209,7 +210,10 @@ final class ReplicaFactory {
             this.bootstrap = bootstrap;
             this.behavior = behavior;
             this.contacts = new GroupContacts(settings.members(), bootstrap);
-            this.removal = new RemovalObserver(system, self, () -> supervisor.restart(group, number));
+            Runnable restart = () -> supervisor.restart(group, number);
+            this.version = new AgreedProtocolVersion(
+                    () -> system.scheduler().scheduleOnce(Duration.ZERO, restart, system.executionContext()));
+            this.removal = new RemovalObserver(system, self, restart);
             this.instrumentation = environment.instrument(group);
         }
 

@@ -27,7 +27,7 @@ import org.uitto.settings.DatabaseSettings;
 public final class StoredGroups {
     private StoredGroups() {}
 
-    /** Returns the groups of {@code node}; empty unless the journal is the embedded one or that of the JDBC plugin, and is readable. */
+    /** Returns the groups of {@code node}; empty unless the journal is the embedded one or that of the JDBC plugin. Fails if it is unreadable. */
     public static CompletionStage<Optional<Set<GroupId>>> list(ActorSystem<?> system, NodeId node) {
         Config config = system.settings().config();
         String plugin = PersistencePluginStarter.journal(config);
@@ -44,11 +44,11 @@ public final class StoredGroups {
         return ids.thenApply(all -> Optional.of(groupsOf(node, all))).exceptionally(failure -> {
             system.log()
                     .warn(
-                            "Cannot list the groups in journal {}: {}. The protocol version of new groups is derived from the"
-                                    + " running groups only; see docs/operate/upgrade.md.",
+                            "Cannot list the groups in journal {}: {}. New groups start at protocol version 1 unless a"
+                                    + " running group has a higher one; see docs/operate/upgrade.md.",
                             plugin,
                             failure.getMessage());
-            return Optional.empty();
+            throw new CompletionException(failure);
         });
     }
 

@@ -7,23 +7,39 @@ import org.uitto.core.Transition;
 import org.uitto.log.Configuration;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LogView;
+import org.uitto.log.store.LogNotice.Persisted;
 
 /**
- * Tracks the {@link ProtocolVersion} that one group has agreed on, as far as this node knows. It never decreases, and any thread may read it.
+ * Tracks the {@link ProtocolVersion} that one group has agreed on, as far as this node knows. Any thread may read it.
  *
  * <p>An agreement counts once it is known to be committed. After a start it is enough that the log contains it, because a leader proposes it
  * only when all members support the version. Nodes learn of it at different log positions, so it may select what a node writes or sends, but
  * must not affect how a committed entry is applied.
+ *
+ * <p>The version of the first configuration applies before it is committed. Only if another leader overwrites that entry can the
+ * version decrease. The replica then restarts, because it cannot disable the formats that it has enabled.
  */
 public final class AgreedProtocolVersion implements RoleObserver {
     private record Waiter(int version, Runnable action) {}
 
     private final List<Waiter> waiters = new ArrayList<>();
+    private final Runnable restart;
 
     private volatile int agreed = ProtocolVersion.FIRST;
 
     /** The index of the last configuration that was examined; used by the Raft actor only. */
     private long seenIndex = -1;
+
+    /** Whether the version comes from a first configuration that is not known to be committed. */
+    private boolean isTentative;
+
+    /** The replica restarts once an entry of this term is durable, so that it does not recover the overwritten one. */
+    private long restartTerm = Long.MAX_VALUE;
+
+    /** @param restart restarts the replica; must not block */
+    public AgreedProtocolVersion(Runnable restart) {
+        this.restart = restart;
+    }
 
     /** Returns the agreed version. */
     public int get() {
@@ -60,7 +76,17 @@ public final class AgreedProtocolVersion implements RoleObserver {
     @Override
     public void onTransition(RoleState before, Transition transition, LogView log) {
         long index = log.configurationIndex();
-        if (index == 1 && transition.next().commitIndex() == 0) {
+        if (isTentative) {
+            int newest = log.configurationAt(Long.MAX_VALUE)
+                    .map(Configuration::version)
+                    .orElse(agreed);
+            if (newest < agreed) {
+                agreed = newest;
+                restartTerm = log.last().term();
+            }
+        }
+        isTentative = index == 1 && transition.next().commitIndex() == 0;
+        if (isTentative) {
             // The first leader takes commands before the first configuration is committed. All members have accepted
             // its version.
             log.configurationAt(index).map(Configuration::version).ifPresent(this::advanceTo);
@@ -68,6 +94,14 @@ public final class AgreedProtocolVersion implements RoleObserver {
         if (index != seenIndex && index <= transition.next().commitIndex()) { // Rare; this runs for each message.
             seenIndex = index;
             log.configurationAt(index).map(Configuration::version).ifPresent(this::advanceTo);
+        }
+    }
+
+    @Override
+    public void onDurable(Persisted persisted) {
+        if (persisted.last().term() >= restartTerm) {
+            restartTerm = Long.MAX_VALUE;
+            restart.run();
         }
     }
 }

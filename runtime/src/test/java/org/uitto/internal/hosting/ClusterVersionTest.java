@@ -63,4 +63,12 @@ class ClusterVersionTest {
 
         assertEquals(4, version.orElse(4));
     }
+
+    @Test
+    void aFailedJournalIsNotTakenForANewCluster() {
+        version.onJournalFailure();
+        assertEquals(1, version.orElse(4));
+        version.onLoaded(LOADING, 3);
+        assertEquals(3, version.orElse(4));
+    }
 }

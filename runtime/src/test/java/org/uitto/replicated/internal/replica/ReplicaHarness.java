@@ -113,7 +113,7 @@ public final class ReplicaHarness implements AutoCloseable {
                 () -> TIME_MILLIS,
                 comparing,
                 EventRetention.OFF,
-                new AgreedProtocolVersion(),
+                new AgreedProtocolVersion(() -> {}),
                 () -> false,
                 () -> false);
         this.replica = kit.spawn(Replica.create(parts, new Words(signals)));

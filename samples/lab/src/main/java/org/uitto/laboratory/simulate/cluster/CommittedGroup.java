@@ -72,6 +72,7 @@ final class CommittedGroup {
     private final RaftInvariants raft;
     private final CommittedState<EntityEvent, Integer> log;
     private final BitSet slices = new BitSet(EntityTypeKey.SLICES);
+    private final BitSet everOwned = new BitSet(EntityTypeKey.SLICES);
 
     /** By log index. Empty until the group has an initial state. */
     private final NavigableMap<Long, Expected> expected = new TreeMap<>();
@@ -141,6 +142,11 @@ final class CommittedGroup {
         return slices;
     }
 
+    /** Returns whether the group is the current or a former owner of {@code slice}. */
+    boolean hasEverOwned(int slice) {
+        return everOwned.get(slice);
+    }
+
     /** Returns a copy of the entities after the last committed entry. */
     Map<String, State> entities() {
         return expected.isEmpty()
@@ -150,6 +156,7 @@ final class CommittedGroup {
 
     /** Records that every replica must have the current slices and these entities from {@code index} on. */
     void expect(long index, Map<String, State> entities) {
+        everOwned.or(slices);
         expected.put(index, new Expected((BitSet) slices.clone(), entities));
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.uitto.entity.EntityEvent;
 import org.uitto.events.EventOffset;
@@ -120,6 +121,22 @@ final class LedgerClientsAndReaders {
                 !state.notes().equals(HashChain.CORRUPT),
                 "A read after a restart returned a state that had diverged from the other replicas",
                 () -> "read on " + node);
+    }
+
+    /** Reads from all groups on {@code node}, and returns whether a proxy refuses their history and asks for a restart. */
+    boolean followsAnotherHistory(NodeId node) {
+        return cluster.retry(
+                NOT_SERVED,
+                () -> cluster.entitiesOn(node)
+                        .orElseThrow()
+                        .entities()
+                        .count(EntityCluster.LIMIT)
+                        .handle((count, failure) -> {
+                            if (failure != null && !failure.toString().contains("restart this actor system")) {
+                                throw new CompletionException(failure);
+                            }
+                            return failure != null;
+                        }));
     }
 
     /** Creates the entity with the timer, if the run uses one. */

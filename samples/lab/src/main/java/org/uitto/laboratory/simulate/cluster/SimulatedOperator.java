@@ -315,8 +315,10 @@ final class SimulatedOperator {
         }
         replaceDisks(List.of(restored));
         // The proxy of a member may have found the restored node first. It then keeps to that history until a restart.
-        majority.forEach(nodes::kill);
-        majority.forEach(nodes::start);
+        List<NodeId> affected =
+                majority.stream().filter(users::followsAnotherHistory).toList();
+        affected.forEach(nodes::kill);
+        affected.forEach(nodes::start);
     }
 
     /** A majority is lost, possibly after the survivors have fallen behind. Some lost nodes may return before they are replaced. */

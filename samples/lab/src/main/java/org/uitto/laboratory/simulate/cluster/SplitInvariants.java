@@ -127,7 +127,13 @@ final class SplitInvariants {
             CommittedGroup heir = groups.get(released.group());
             violations.require(
                     heir.isStateDurable(), "A handover was released before a quorum had a snapshot", group, heir);
-        } else if (!event.entityId().isEmpty() && !isErasure(event)) {
+        } else if (isErasure(event)) {
+            violations.require(
+                    group.hasEverOwned(HashChain.KEY.sliceOf(event.entityId())),
+                    "A group committed an erasure for a slice that it has never owned",
+                    group,
+                    event);
+        } else if (!event.entityId().isEmpty()) {
             violations.require(
                     group.slices().get(HashChain.KEY.sliceOf(event.entityId())),
                     "A group committed an event for a slice that it does not own",

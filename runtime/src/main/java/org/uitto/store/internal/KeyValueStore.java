@@ -1,0 +1,41 @@
+package org.uitto.store.internal;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The working copy of one replica's stored state. Only its checkpoints are durable.
+ *
+ * <p>All methods but {@link #view} and {@link #close} may block and are called by one thread at a time. They throw {@link StoreException}.
+ */
+public interface KeyValueStore extends AutoCloseable {
+    /** The changes of one {@link #write}. They take effect in order; ascending keys are the fastest. */
+    interface Batch {
+        void put(byte[] key, byte[] value);
+
+        void delete(byte[] key);
+    }
+
+    /** Returns a view that later writes do not change. One that is taken during a write may contain a part of it. */
+    StoreView view();
+
+    /** Applies the changes that {@code changes} adds to the batch, which may have any size. */
+    void write(Consumer<Batch> changes);
+
+    /** Saves the contents durably as the given folder of {@link StoreFiles}, which it replaces. Unchanged files are shared. */
+    List<StoreFile> checkpoint(String folder);
+
+    /** Deletes all keys outside {@code [from, until)}. What earlier views return for those keys is undefined. */
+    void clip(byte[] from, byte[] until);
+
+    /**
+     * Removes the overwritten and deleted values of these keys, and everything that was clipped, from the working copy's files and so
+     * from later checkpoints. Views from before the last write or clip would retain that data, so they are closed. This rewrites
+     * files: pass many keys at once.
+     */
+    void purge(List<byte[]> keys);
+
+    /** Closes all views, and deletes the working copy once the calls in progress have returned. Idempotent, and does not block. */
+    @Override
+    void close();
+}

@@ -1,0 +1,31 @@
+package org.uitto.store.internal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** The stores of one node, which share a disk and a memory budget. Thread-safe. */
+public interface StoreProvider {
+    /** Opens an empty working copy. May block. The group's name is used in messages and metrics. */
+    KeyValueStore create(String group);
+
+    /**
+     * Opens a working copy of a checkpoint, which may be of another group, and may be deleted afterwards. A group may have several
+     * working copies at a time. May block.
+     *
+     * @throws StoreException if a file is missing or corrupt. Corruption within a large file may only be found by a read
+     */
+    KeyValueStore open(String group, String folder, List<StoreFile> files);
+
+    /** Returns the folders that hold the checkpoints. */
+    StoreFiles files();
+
+    /** Returns the executor for reads, which may block it. */
+    Executor readExecutor();
+
+    /** Returns the executor for all other blocking calls. It may run tasks concurrently. */
+    Executor writeExecutor();
+
+    /** Returns the reason why stored state must not grow, if the disk is nearly full. Does not block. */
+    Optional<String> diskShortage();
+}

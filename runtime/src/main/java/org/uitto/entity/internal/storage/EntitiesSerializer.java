@@ -17,6 +17,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.NumberedEvent;
+import org.uitto.store.internal.rows.Rows;
 
 /**
  * Serializes all entities of a group. Layout: the first slice and the number of slices (varints) and, unless these are
@@ -29,7 +30,7 @@ import org.uitto.replicated.NumberedEvent;
  * import offsets} come last.
  *
  * <p>The state of a group that is involved in a split starts with {@link #SPLIT_MARKER} and its {@linkplain #writeSplit
- * own header}. If entities have {@linkplain #writeMailboxes mailboxes}, these precede everything else.
+ * own header}. If entities have {@linkplain #writeMailboxes mailboxes}, these precede that. {@link Rows} come first of all, after their marker.
  */
 public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
     // The Kryo ids that are also read without Kryo.
@@ -45,6 +46,7 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
     private static final int SPLIT_MARKER = EntityTypeKey.SLICES + 1;
 
     private static final int MAILBOXES_MARKER = EntityTypeKey.SLICES + 4;
+    private static final int ROWS_MARKER = EntityTypeKey.SLICES + 5;
 
     private final KryoLimits limits;
     private final SplitSerializer splits;
@@ -56,6 +58,10 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
 
     @Override
     public void write(Kryo kryo, Output output, EntityTable entities) {
+        if (!entities.rows().isEmpty()) {
+            output.writeVarInt(ROWS_MARKER, true);
+            entities.rows().write(output);
+        }
         if (!entities.mailboxes().isEmpty()) {
             writeMailboxes(output, entities.mailboxes());
         }
@@ -186,7 +192,10 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
 
     private EntityTable readGroup(Kryo kryo, Input input, boolean isHandover) {
         int first = input.readVarInt(true);
-        if (first != MAILBOXES_MARKER) {
+        if (first == ROWS_MARKER) {
+            Rows rows = Rows.read(input);
+            return readGroup(kryo, input, isHandover).withRows(rows);
+        } else if (first != MAILBOXES_MARKER) {
             return readEntities(kryo, input, first, isHandover);
         }
         List<EntityEvent> mailboxes = readMailboxes(kryo, input);

@@ -16,6 +16,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.store.internal.rows.Rows;
 import scala.collection.immutable.TreeMap;
 import scala.collection.immutable.TreeSet;
 import scala.collection.immutable.TreeSet$;
@@ -34,6 +35,7 @@ public final class EntityTable extends Entities {
             emptySet(),
             EntityMap.empty(IdTrie.empty()),
             EntityTable.<String, DurableMailbox>emptyMap(),
+            Rows.EMPTY,
             null,
             null,
             SplitState.NONE);
@@ -55,6 +57,8 @@ public final class EntityTable extends Entities {
     /** Those that are not empty, by entity id. An entity can have one before its first event. */
     private final TreeMap<String, DurableMailbox> mailboxes;
 
+    private final Rows rows;
+
     /** The codec of the entities that were read from a snapshot. */
     private final @Nullable KryoCodec codec;
 
@@ -69,6 +73,7 @@ public final class EntityTable extends Entities {
             TreeSet<String> failedIds,
             EntityMap<ImportOffset> imports,
             TreeMap<String, DurableMailbox> mailboxes,
+            Rows rows,
             @Nullable KryoCodec codec,
             @Nullable SliceRange range,
             SplitState splitState) {
@@ -78,6 +83,7 @@ public final class EntityTable extends Entities {
         this.failedIds = failedIds;
         this.imports = imports;
         this.mailboxes = mailboxes;
+        this.rows = rows;
         this.codec = codec;
         this.range = range;
         this.splitState = splitState;
@@ -99,12 +105,20 @@ public final class EntityTable extends Entities {
      */
     public static EntityTable none(KryoCodec codec, @Nullable SliceRange range) {
         return new EntityTable(
-                NONE.records, NONE.timers, NONE.failedIds, NONE.imports, NONE.mailboxes, codec, range, SplitState.NONE);
+                NONE.records,
+                NONE.timers,
+                NONE.failedIds,
+                NONE.imports,
+                NONE.mailboxes,
+                Rows.EMPTY,
+                codec,
+                range,
+                SplitState.NONE);
     }
 
     /** Returns a copy with the given slice range. */
     public EntityTable withRange(SliceRange newRange) {
-        return new EntityTable(records, timers, failedIds, imports, mailboxes, codec, newRange, splitState);
+        return new EntityTable(records, timers, failedIds, imports, mailboxes, rows, codec, newRange, splitState);
     }
 
     /** Returns the slices that this group hosts; null until an event has determined them. */
@@ -117,12 +131,21 @@ public final class EntityTable extends Entities {
         return range == null ? SliceRange.ALL : range;
     }
 
+    public Rows rows() {
+        return rows;
+    }
+
+    /** Returns a copy with the result of updates to {@link #rows}. Needs protocol version 4. */
+    public EntityTable withRows(Rows next) {
+        return new EntityTable(records, timers, failedIds, imports, mailboxes, next, codec, rangeOrAll(), splitState);
+    }
+
     public SplitState splitState() {
         return splitState;
     }
 
     public EntityTable withSplitState(SplitState next) {
-        return new EntityTable(records, timers, failedIds, imports, mailboxes, codec, range, next);
+        return new EntityTable(records, timers, failedIds, imports, mailboxes, rows, codec, range, next);
     }
 
     /** Returns the layout of the type. Complete only in its first group. */
@@ -138,6 +161,7 @@ public final class EntityTable extends Entities {
                 failedIds.filter(id -> part.contains(key.sliceOf(id))),
                 imports.only(part),
                 mailboxes.filter(entry -> part.contains(key.sliceOf(entry._1()))),
+                rows.only(part.firstSlice(), part.endSlice()),
                 codec,
                 part,
                 SplitState.NONE);
@@ -185,6 +209,7 @@ public final class EntityTable extends Entities {
                 failed,
                 imports,
                 mailboxes,
+                rows,
                 codec,
                 rangeOrAll(),
                 splitState);
@@ -223,7 +248,7 @@ public final class EntityTable extends Entities {
         }
         EntityMap<ImportOffset> changed =
                 offset == null ? imports.without(slice, entityId) : imports.with(slice, entityId, offset, isNew);
-        return new EntityTable(records, timers, failedIds, changed, mailboxes, codec, rangeOrAll(), splitState);
+        return new EntityTable(records, timers, failedIds, changed, mailboxes, rows, codec, rangeOrAll(), splitState);
     }
 
     /** Returns a copy in which the entity's import, if any, is closed, because it has persisted an event of its own. */
@@ -246,13 +271,15 @@ public final class EntityTable extends Entities {
         String id = event.entityId();
         DurableMailbox after = mailboxOf(id).after(event);
         return after.isEmpty()
-                ? new EntityTable(records, timers, failedIds, imports, mailboxes.removed(id), codec, range, splitState)
+                ? new EntityTable(
+                        records, timers, failedIds, imports, mailboxes.removed(id), rows, codec, range, splitState)
                 : new EntityTable(
                         records,
                         timers,
                         failedIds,
                         imports,
                         mailboxes.updated(id, after),
+                        rows,
                         codec,
                         rangeOrAll(),
                         splitState);
@@ -315,6 +342,7 @@ public final class EntityTable extends Entities {
                 && Objects.equals(range, entities.range)
                 && splitState.equals(entities.splitState)
                 && timers.equals(entities.timers)
+                && rows.equals(entities.rows)
                 && mailboxes.equals(entities.mailboxes)
                 && imports.isEquivalent(entities.imports, ImportOffset::equals)
                 && records.isEquivalent(entities.records, codec == null ? entities::isSame : this::isSame);

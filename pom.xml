@@ -23,6 +23,7 @@
     <module>persistence/test-support</module>
     <module>persistence</module>
     <module>runtime</module>
+    <module>runtime/rocksdb</module>
     <module>runtime/scala</module>
     <module>samples/server</module>
     <module>samples/cli</module>
@@ -41,6 +42,7 @@
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
     <kryo.version>5.6.2</kryo.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.38</logback.version>

@@ -264,6 +264,16 @@
                     <exclude>module-info.class</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <!-- Three of the 15 native libraries, which have about 6 MB each. -->
+                  <artifact>org.rocksdb:rocksdbjni</artifact>
+                  <includes>
+                    <include>org/**</include>
+                    <include>librocksdbjni-linux64.so</include>
+                    <include>librocksdbjni-linux-aarch64.so</include>
+                    <include>librocksdbjni-osx-arm64.jnilib</include>
+                  </includes>
+                </filter>
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">

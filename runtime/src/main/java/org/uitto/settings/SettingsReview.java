@@ -27,6 +27,7 @@ public final class SettingsReview {
     /** Blocks whose keys are chosen by the user or defined by Pekko. */
     private static final Set<String> OPEN_BLOCKS = Set.of(
             "uitto.members",
+            "uitto.entities.store-by-type",
             "uitto.kryo.registrations",
             "uitto.kryo.registrars",
             "uitto.event-loop",

@@ -12,6 +12,7 @@ import org.uitto.embedded.EmbeddedStores;
 import org.uitto.node.Members;
 import org.uitto.settings.Finding;
 import org.uitto.settings.SettingsReview;
+import org.uitto.store.internal.Stores;
 import org.uitto.tls.TlsReview;
 
 /** Checks the configuration as a whole at startup. {@link UittoSettings} validates the individual values. */
@@ -66,6 +67,9 @@ public final class StartupCheck {
         }
         if (settings.node().isPresent()) {
             EmbeddedStores.check(config);
+            if (Stores.get(system).isAnyOnDisk()) {
+                Stores.get(system).provider();
+            }
         }
     }
 

@@ -28,4 +28,12 @@ public interface StoreProvider {
 
     /** Returns the reason why stored state must not grow, if the disk is nearly full. Does not block. */
     Optional<String> diskShortage();
+
+    /** Returns the latest measurement, if this provider takes any. Does not block. */
+    default Optional<StoreUsage> usage() {
+        return Optional.empty();
+    }
+
+    /** Closes all stores and waits for that. */
+    default void close() {}
 }

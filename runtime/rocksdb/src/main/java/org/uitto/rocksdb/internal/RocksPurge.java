@@ -1,0 +1,93 @@
+package org.uitto.rocksdb.internal;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** Removes obsolete values from the files of a store, by compacting the ranges that can hold them down to the last level. */
+final class RocksPurge {
+    private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
+
+    private final RocksDB db;
+
+    /** The store must be flushed, and have no snapshot that precedes its last write. */
+    RocksPurge(RocksDB db) {
+        this.db = db;
+    }
+
+    void run(List<byte[]> keys) throws RocksDBException {
+        // Waits for running compactions, which keep the values of snapshots that have been released since.
+        db.pauseBackgroundWork();
+        db.continueBackgroundWork();
+        compactClipped();
+        for (NavigableSet<byte[]> range : byTable(keys)) {
+            compact(range.first(), range.last());
+        }
+    }
+
+    /** Clipped data lies before the first key or after the last, so that it is found even after a restart. */
+    private void compactClipped() throws RocksDBException {
+        byte[] first;
+        byte[] last;
+        try (RocksIterator entries = db.newIterator()) {
+            entries.seekToFirst();
+            first = keyAt(entries);
+            entries.seekToLast();
+            last = keyAt(entries);
+        }
+        if (db.getLiveFilesMetaData().stream()
+                .anyMatch(table -> first == null || ORDER.compare(table.smallestKey(), first) < 0)) {
+            compact(null, first);
+        }
+        if (last != null
+                && db.getLiveFilesMetaData().stream().anyMatch(table -> ORDER.compare(table.largestKey(), last) > 0)) {
+            compact(last, null);
+        }
+    }
+
+    private static byte @Nullable [] keyAt(RocksIterator entries) throws RocksDBException {
+        entries.status();
+        return entries.isValid() ? entries.key() : null;
+    }
+
+    /** Groups the keys that lie in the same or adjacent tables of the last level, so that one compaction serves them all. */
+    private List<NavigableSet<byte[]>> byTable(List<byte[]> keys) {
+        int lastLevel = db.numberLevels() - 1;
+        List<byte[]> tableEnds = db.getLiveFilesMetaData().stream()
+                .filter(table -> table.level() == lastLevel)
+                .map(LiveFileMetaData::largestKey)
+                .sorted(ORDER)
+                .toList();
+        List<NavigableSet<byte[]>> ranges = new ArrayList<>();
+        int previousTable = 0;
+        for (byte[] key : keys.stream().sorted(ORDER).toList()) {
+            int found = Collections.binarySearch(tableEnds, key, ORDER);
+            int table = found < 0 ? -found - 1 : found;
+            if (ranges.isEmpty() || table > previousTable + 1) {
+                ranges.add(new TreeSet<>(ORDER));
+            }
+            ranges.get(ranges.size() - 1).add(key);
+            previousTable = table;
+        }
+        return ranges;
+    }
+
+    /** The bounds are inclusive; null for none. */
+    private void compact(byte @Nullable [] first, byte @Nullable [] last) throws RocksDBException {
+        try (CompactRangeOptions options = new CompactRangeOptions()) {
+            options.setExclusiveManualCompaction(true)
+                    .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+            db.compactRange(db.getDefaultColumnFamily(), first, last, options);
+        }
+    }
+}

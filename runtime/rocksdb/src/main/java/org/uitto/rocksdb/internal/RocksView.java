@@ -1,0 +1,119 @@
+package org.uitto.rocksdb.internal;
+
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.uitto.store.internal.StoreView;
+
+/** A view on a RocksDB snapshot. Immutable states share views and have no end of life, so an unreachable view closes itself. */
+final class RocksView implements StoreView {
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    /** The native part of a view, which the store tracks without keeping the view reachable. */
+    static final class Handle {
+        private final ReadOptions options;
+        private final ReferenceCount references;
+        private final long sequenceNumber;
+        private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+        Handle(RocksDB db, String group, Consumer<Handle> onReleased) {
+            Snapshot snapshot = db.getSnapshot();
+            sequenceNumber = snapshot.getSequenceNumber();
+            options = new ReadOptions().setSnapshot(snapshot);
+            references = new ReferenceCount("A view of the disk store of group " + group, () -> {
+                options.close();
+                db.releaseSnapshot(snapshot);
+                released.complete(true);
+                onReleased.accept(this);
+            });
+        }
+
+        void close() {
+            if (references.close()) {
+                references.release();
+            }
+        }
+
+        /** Closes the view if it precedes a write, and waits for its reads. */
+        void releaseIfBefore(long writeSequenceNumber) {
+            if (sequenceNumber < writeSequenceNumber) {
+                close();
+                released.join();
+            }
+        }
+    }
+
+    private final RocksStore store;
+    private final Handle handle;
+    private final LongAdder reads;
+    private final Cleaner.Cleanable cleanable;
+
+    RocksView(RocksStore store, Handle handle, LongAdder reads) {
+        this.store = store;
+        this.handle = handle;
+        this.reads = reads;
+        this.cleanable = CLEANER.register(this, handle::close);
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        reads.increment();
+        return read(db -> Optional.ofNullable(db.get(handle.options, key))).orElse(null);
+    }
+
+    @Override
+    public List<byte @Nullable []> getAll(List<byte[]> keys) {
+        reads.add(keys.size());
+        return read(db -> {
+            // multiGetAsList does not distinguish a failed read from an absent key.
+            List<byte @Nullable []> values = new ArrayList<>(keys.size());
+            for (byte[] key : keys) {
+                values.add(db.get(handle.options, key));
+            }
+            return values;
+        });
+    }
+
+    @Override
+    public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
+        read(db -> {
+            try (Slice end = new Slice(until);
+                    ReadOptions bounded = new ReadOptions(handle.options).setIterateUpperBound(end);
+                    RocksIterator entries = db.newIterator(bounded)) {
+                entries.seek(from);
+                while (entries.isValid() && visitor.test(entries.key(), entries.value())) {
+                    entries.next();
+                }
+                entries.status(); // A failure would otherwise look like the end of the range.
+                return true;
+            }
+        });
+    }
+
+    private <T> T read(RocksStore.Operation<T> operation) {
+        handle.references.retain();
+        try {
+            return store.run("read", operation);
+        } finally {
+            handle.references.release();
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    @Override
+    public void close() {
+        cleanable.clean();
+    }
+}

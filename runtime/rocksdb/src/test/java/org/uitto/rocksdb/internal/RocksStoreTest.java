@@ -1,0 +1,264 @@
+package org.uitto.rocksdb.internal;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.apache.pekko.ConfigurationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.store.internal.KeyValueStore;
+import org.uitto.store.internal.LocalStoreFiles;
+import org.uitto.store.internal.StoreException;
+import org.uitto.store.internal.StoreException.Kind;
+import org.uitto.store.internal.StoreFile;
+import org.uitto.store.internal.StoreProvider;
+import org.uitto.store.internal.StoreSettings;
+import org.uitto.store.internal.StoreView;
+import org.uitto.store.internal.Stores;
+
+class RocksStoreTest {
+    private static final int MEMORY_BYTES = 16 << 20;
+
+    @TempDir
+    Path folder;
+
+    private StoreSettings settings;
+    private StoreProvider provider;
+    private KeyValueStore store;
+
+    @BeforeEach
+    void start() {
+        settings = new StoreSettings(folder, MEMORY_BYTES, 0);
+        provider = Stores.load(getClass().getClassLoader(), settings);
+        store = provider.create("g");
+    }
+
+    @AfterEach
+    void stop() {
+        provider.close();
+    }
+
+    @Test
+    void viewsAreStableAndOrdered() {
+        fill(3, "old");
+        StoreView before = store.view();
+        store.write(batch -> {
+            batch.delete(key(0));
+            batch.put(key(1), new byte[0]);
+        });
+
+        assertEquals(List.of("old0;", "old1;", "old2;"), values(before));
+        assertEquals(List.of("", "old2;"), values(store.view()));
+        assertArrayEquals(
+                new byte[][] {bytes("old2;"), null, {}},
+                store.view().getAll(List.of(key(2), key(0), key(1))).toArray());
+    }
+
+    @Test
+    void onlyCheckpointsSurviveARestartAndTheyShareTheirTables() throws IOException {
+        fill(2, "a");
+        List<StoreFile> first = store.checkpoint("g/1");
+        fill(1, "b");
+        List<StoreFile> second = store.checkpoint("g/2");
+        fill(3, "lost");
+        stop();
+        start();
+
+        assertTrue(Files.isSameFile(file("g/1", first.get(0)), file("g/2", first.get(0))));
+        for (StoreFile file : second) {
+            CRC32C checksum = new CRC32C();
+            checksum.update(Files.readAllBytes(file("g/2", file)));
+            assertEquals((int) checksum.getValue(), file.crc32c(), file.name());
+        }
+        assertEquals(
+                List.of("a0;", "a1;"), values(provider.open("g", "g/1", first).view()));
+        KeyValueStore reopened = provider.open("g", "g/2", second);
+        provider.files().delete("g");
+        assertEquals(List.of("b0;", "a1;"), values(reopened.view()));
+    }
+
+    @Test
+    void aMissingTruncatedOrOverwrittenFileFailsTheOpening() throws IOException {
+        fill(10, "a");
+        List<StoreFile> files = store.checkpoint("g/1");
+
+        assertFails(Kind.CORRUPT, () -> provider.open("g", "g/1", List.of()));
+        for (StoreFile file : files) {
+            Path path = file("g/1", file);
+            byte[] intact = Files.readAllBytes(path);
+            Files.delete(path);
+            assertFails(Kind.CORRUPT, () -> provider.open("g", "g/1", files));
+            for (byte[] corrupt : List.of(Arrays.copyOf(intact, intact.length - 1), new byte[intact.length])) {
+                Files.write(path, corrupt);
+                assertFails(Kind.CORRUPT, () -> provider.open("g", "g/1", files));
+            }
+            Files.write(path, intact);
+        }
+        assertEquals(10, values(provider.open("g", "g/1", files).view()).size());
+    }
+
+    @Test
+    void aCorruptBlockFailsEveryKindOfReadAndTheNextOpening() throws IOException {
+        fill(5000, "value");
+        List<StoreFile> files = store.checkpoint("g/1");
+        Path table = file("g/1", files.get(0));
+        Files.writeString(table, Files.readString(table, ISO_8859_1).replace("value2500;", "VALUE2500;"), ISO_8859_1);
+        StoreView view = provider.open("g", "g/1", files).view();
+
+        assertFails(Kind.CORRUPT, () -> view.get(key(2500)));
+        assertFails(Kind.CORRUPT, () -> view.getAll(List.of(key(1), key(2500))));
+        assertFails(Kind.CORRUPT, () -> values(view));
+        assertFails(Kind.CORRUPT, () -> provider.open("g", "g/1", files));
+    }
+
+    @Test
+    void aPurgeLeavesNeitherKeyNorValueInAnyFile() throws IOException {
+        fill(1000, "first");
+        StoreView old = store.view();
+        store.checkpoint("g/1");
+        fill(1000, "second");
+        store.checkpoint("g/1");
+        store.write(batch -> {
+            batch.delete(key(0));
+            batch.put(key(500), bytes("erased"));
+        });
+        store.checkpoint("g/1");
+        StoreView current = store.view();
+        List<String> erased = List.of("key1000000", "first0;", "second0;", "first500;", "second500;");
+        assertEquals(erased, foundInFiles(erased));
+
+        store.purge(List.of(key(500), key(0)));
+        List<StoreFile> files = store.checkpoint("g/1");
+
+        await().ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
+        assertFails(Kind.CLOSED, () -> old.get(key(0)));
+        assertEquals(999, values(current).size());
+        assertEquals(values(current), values(provider.open("g", "g/1", files).view()));
+    }
+
+    @Test
+    void clippedDataIsPurgedEvenAfterARestart() {
+        fill(1000, "value");
+        store.clip(key(400), key(402));
+        List<StoreFile> files = store.checkpoint("g/1");
+        stop();
+        start();
+        store = provider.open("g", "g/1", files);
+        assertEquals(List.of("value400;", "value401;"), values(store.view()));
+
+        store.purge(List.of());
+        store.checkpoint("g/1");
+
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertEquals(
+                        List.of("value400;"),
+                        foundInFiles(List.of("value399;", "value400;", "value402;", "value999;"))));
+    }
+
+    @Test
+    void aReadInProgressOutlivesTheCloseAndLaterCallsFail() {
+        fill(1000, "a");
+        StoreView view = store.view();
+        List<byte[]> seen = new ArrayList<>();
+
+        view.scan(key(0), key(1000), (key, value) -> {
+            view.close();
+            store.close();
+            return seen.add(value);
+        });
+        provider.close();
+
+        assertEquals(1000, seen.size());
+        assertFails(Kind.CLOSED, () -> view.get(key(0)));
+        assertFails(Kind.CLOSED, store::view);
+        assertFails(Kind.CLOSED, () -> fill(1, "b"));
+        assertFails(Kind.CLOSED, () -> provider.create("g"));
+        assertEquals(List.of(), new LocalStoreFiles(folder).list("working-copies"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void allStoresShareOneMemoryBudget() {
+        for (int group = 0; group < 3; group++) {
+            store = provider.create("g" + group);
+            fill(100_000, "x".repeat(200));
+            store.checkpoint("g/" + group);
+            assertEquals(100_000, values(store.view()).size());
+        }
+
+        await().until(() -> provider.usage().orElseThrow().usedBytes() > 3L * MEMORY_BYTES);
+        assertTrue(
+                provider.usage().orElseThrow().memoryBytes() <= MEMORY_BYTES,
+                provider.usage().toString());
+    }
+
+    @Test
+    void aDirectoryInUseAndAMissingModuleAreExplained() {
+        String inUse = assertThrows(ConfigurationException.class, this::start).toString();
+        String missing = assertThrows(
+                        ConfigurationException.class, () -> Stores.load(ClassLoader.getPlatformClassLoader(), settings))
+                .toString();
+
+        assertTrue(inUse.contains("uitto.store.directory"), inUse);
+        assertTrue(missing.contains("org.uitto:uitto-rocksdb"), missing);
+    }
+
+    @Test
+    void fileNamesStayWithinTheirFolder() {
+        assertFails(Kind.CORRUPT, () -> provider.files().append("g/1", "../2/CURRENT", new byte[1]));
+    }
+
+    private void fill(int count, String prefix) {
+        store.write(batch -> IntStream.range(0, count).forEach(i -> batch.put(key(i), bytes(prefix + i + ";"))));
+    }
+
+    private Path file(String checkpoint, StoreFile file) {
+        return settings.checkpoints().resolve(checkpoint + "/" + file.name());
+    }
+
+    private List<String> foundInFiles(List<String> texts) throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (Stream<Path> paths = Files.walk(folder)) {
+            for (Path path : paths.filter(Files::isRegularFile).toList()) {
+                all.append(Files.readString(path, ISO_8859_1));
+            }
+        }
+        return texts.stream().filter(text -> all.indexOf(text) >= 0).toList();
+    }
+
+    private static List<String> values(StoreView view) {
+        List<String> values = new ArrayList<>();
+        view.scan(new byte[0], new byte[] {-1}, (key, value) -> values.add(new String(value, ISO_8859_1)));
+        return values;
+    }
+
+    private static void assertFails(Kind kind, Executable call) {
+        StoreException failure = assertThrows(StoreException.class, call);
+        assertEquals(kind, failure.kind(), failure.getMessage());
+    }
+
+    private static byte[] key(int number) {
+        return bytes("key" + (1_000_000 + number));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(ISO_8859_1);
+    }
+}

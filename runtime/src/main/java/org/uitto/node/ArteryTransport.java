@@ -141,6 +141,11 @@ public final class ArteryTransport implements PeerTransport {
         contacts.heardFrom(node, address);
     }
 
+    @Override
+    public void heardFromUndeclared(NodeId node, String address) {
+        contacts.heardFromUndeclared(node, address);
+    }
+
     /** @deprecated has no effect */
     @Deprecated
     public void onPeerVersion(NodeId node, int version) {}

@@ -27,6 +27,7 @@ public final class GroupContacts {
     private final Members members;
     private final Configuration bootstrap;
     private final Map<NodeId, ReportedAddress> reported = new ConcurrentHashMap<>();
+    private final Map<NodeId, ReplicaAddress> undeclared = new ConcurrentHashMap<>();
     private volatile Configuration configuration = Configuration.UNKNOWN;
 
     /** Creates the address book of a group. {@code members} includes its initial members, and possibly other nodes. */
@@ -46,6 +47,14 @@ public final class GroupContacts {
         if (known == null || !known.text().equals(address)) {
             ReplicaAddress.parse(address).ifPresent(parsed -> reported.put(node, new ReportedAddress(address, parsed)));
         }
+    }
+
+    /** Adds {@code address} to the next {@link #candidateAddresses} only, because the sender may belong to another group. */
+    void heardFromUndeclared(NodeId node, String address) {
+        ReplicaAddress.parse(address)
+                .filter(parsed -> candidateAddresses(node).stream()
+                        .noneMatch(known -> known.contact().equals(parsed.contact())))
+                .ifPresent(parsed -> undeclared.put(node, parsed));
     }
 
     /** Returns the {@code host:port} that {@code node} has reported. */
@@ -86,7 +95,10 @@ public final class GroupContacts {
                 .filter(contact -> reportedAddress(node).filter(contact::equals).isEmpty())
                 .flatMap(ReplicaAddress::parse)
                 .stream();
-        return Stream.concat(addressOf(node).stream(), fromLog).distinct().toList();
+        return Stream.of(addressOf(node).stream(), fromLog, Stream.ofNullable(undeclared.remove(node)))
+                .flatMap(addresses -> addresses)
+                .distinct()
+                .toList();
     }
 
     /** Returns the addresses of the group's members; those from the settings until the configuration is known. */

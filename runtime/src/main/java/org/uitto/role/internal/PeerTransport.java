@@ -23,6 +23,9 @@ public interface PeerTransport {
     /** Records the address that {@code node} advertised in a message. */
     default void heardFrom(NodeId node, String contact) {}
 
+    /** Sends the next hello for {@code node} to {@code contact} too: a sender there has yet to declare its group. */
+    default void heardFromUndeclared(NodeId node, String contact) {}
+
     /**
      * Returns the {@code host:port} that {@code node}, which may be this one, advertises; empty if no message from it
      * has arrived.

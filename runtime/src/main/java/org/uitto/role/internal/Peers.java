@@ -86,6 +86,17 @@ final class Peers {
         return isLost ? ForeignGroupFilter.originOfLostNode(envelope) : origin;
     }
 
+    /**
+     * Makes the sender of {@code envelope} reachable for the hello that asks it to declare its group. Neither the settings nor the log
+     * need to have its address. The nodes of a cluster that was restored elsewhere are not contacted.
+     */
+    void onUndeclared(PeerEnvelope envelope) {
+        StorageId storage = envelope.start().storage();
+        if (!storages.record().isLost(storage) || storages.record().isFenced(storage)) {
+            setup.transport().heardFromUndeclared(envelope.message().from(), envelope.contact());
+        }
+    }
+
     private static boolean hasNoIdentity(PeerEnvelope envelope) {
         return envelope.senderInfo().kind() == SenderGroupAndVersion.Kind.TOLD
                 && envelope.senderInfo().group().isEmpty();

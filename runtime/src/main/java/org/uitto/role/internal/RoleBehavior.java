@@ -208,6 +208,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         if (fencing.isPresent()) {
             return node.halt(state, fencing.get(), new IllegalStateException(fencing.get()));
         } else if (origin == ForeignGroupFilter.Origin.UNDECLARED) {
+            node.peers().onUndeclared(envelope);
             return decide(rules -> rules.onStranger(envelope.message().from()));
         }
         return node.peers().addForeign(envelope) ? onConflictTick() : this;

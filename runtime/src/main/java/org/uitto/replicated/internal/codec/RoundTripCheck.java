@@ -45,7 +45,7 @@ public final class RoundTripCheck {
     private static final long CHECK_NANOS = 60_000;
 
     /** The elements that every scan may visit, and those that it may visit while there is credit. */
-    private static final int FREE_ELEMENTS = 16;
+    private static final int FREE_ELEMENTS = 100;
 
     private static final int MAX_ELEMENTS = 250_000;
 

@@ -83,7 +83,6 @@ class RemotelyStoppedActorsTest {
                 "/system/uitto-hub",
                 "/system/uitto-turns",
                 "/system/uitto-groups",
-                "/system/uitto-hosted",
                 "/system/uitto-lasting",
                 "/system/uitto-leaders",
                 "/system/uitto-group-counter",

@@ -10,6 +10,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import scala.Function0;
@@ -27,8 +28,8 @@ import scala.concurrent.CanAwait;
  * <p>A poll is Pekko's own code, which calls {@link Selector#select} once. The loop needs the selector only to wake
  * itself; until it {@linkplain #setSelector knows the selector}, a separate thread polls, as it would without the loop.
  *
- * <p>A task that blocks stalls all others. If it blocks through {@code scala.concurrent.Await} or {@code blocking}, the
- * loop continues on a new thread.
+ * <p>If a task blocks, the loop continues on a new thread: at once if it blocks through {@code scala.concurrent.Await} or
+ * {@code blocking}, and otherwise when the {@link StallDetector} notices it.
  */
 final class EventLoop {
     static final int TASKS_BETWEEN_POLLS = 64;
@@ -47,10 +48,17 @@ final class EventLoop {
      */
     private final AtomicReference<Runnable> wakeup = new AtomicReference<>(NO_OP);
 
+    private final StallDetector stalls = new StallDetector(this);
     private final BlockContext blockContext = new ThreadHandover();
     private final ThreadFactory threadFactory;
     private final Executor fallbackPoller;
     private final long busyPollNanos;
+
+    /** Incremented when a task starts, and when it ends or loses the loop. Odd while the loop's thread is in a task. */
+    private final AtomicLong step = new AtomicLong();
+
+    private final AtomicLong round = new AtomicLong();
+
     private int users;
     private volatile Thread loopThread = NO_THREAD;
     private volatile Optional<Selector> knownSelector = Optional.empty();
@@ -82,8 +90,9 @@ final class EventLoop {
     }
 
     private synchronized void stopIfUnused() {
-        if (users == 0 && priorityTasks.isEmpty()) {
+        if (users == 0 && priorityTasks.isEmpty() && Thread.currentThread() == loopThread) {
             loopThread = NO_THREAD;
+            step.incrementAndGet(); // The next thread starts outside a task.
         } else if (users == 0) {
             execute(this::stopIfUnused);
         }
@@ -129,6 +138,27 @@ final class EventLoop {
                 : Optional.empty();
     }
 
+    StallDetector stalls() {
+        return stalls;
+    }
+
+    /** Returns a number that identifies the running task; even if there is none. */
+    long step() {
+        return step.get();
+    }
+
+    /** Returns the number of polls so far. */
+    long round() {
+        return round.get();
+    }
+
+    /** Continues on a new thread if the task of {@code blockedStep} is still running. The old thread exits after that task. */
+    synchronized void abandon(long blockedStep) {
+        if (loopThread != NO_THREAD && blockedStep % 2 != 0 && step.compareAndSet(blockedStep, blockedStep + 1)) {
+            startThread();
+        }
+    }
+
     private void wake() {
         if (Thread.currentThread() != loopThread && wakeup.get() != NO_OP) {
             wakeup.getAndSet(NO_OP).run();
@@ -154,9 +184,11 @@ final class EventLoop {
                 busyUntilNanos = System.nanoTime() + busyPollNanos;
             }
             if (loopThread == current) {
+                round.incrementAndGet();
                 pollOrPark(current);
             }
         }
+        wake(); // The last task may have changed the selector after the next thread began to wait.
     }
 
     /** Returns the number of tasks that have run. */
@@ -172,12 +204,21 @@ final class EventLoop {
         return done;
     }
 
-    private static boolean runNext(Queue<Runnable> queue) {
+    private boolean runNext(Queue<Runnable> queue) {
         Runnable task = queue.poll();
         if (task != null) {
+            long own = step.incrementAndGet();
             run(task);
+            if (!step.compareAndSet(own, own + 1)) {
+                awaitSuccessor();
+            }
         }
         return task != null;
+    }
+
+    /** Returns once {@link #abandon} has replaced this thread. */
+    private synchronized void awaitSuccessor() {
+        // The lock is all that is needed.
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // Yielding affects only speed.
@@ -217,7 +258,7 @@ final class EventLoop {
         public <T> T blockOn(Function0<T> thunk, CanAwait permission) {
             synchronized (EventLoop.this) {
                 if (Thread.currentThread() == loopThread) {
-                    startThread();
+                    abandon(step.get());
                 }
             }
             return thunk.apply();

@@ -54,7 +54,7 @@ final class TcpSelectorFinder extends AbstractExtensionId<Extension> implements 
         } catch (LinkageError e) {
             system.log()
                     .warning(
-                            "The event loop cannot find the selector in this version of Pekko ({}); a separate thread polls the sockets instead. This is harmless. To disable the event loop, see config/cluster.conf.",
+                            "The event loop cannot find the selector in this version of Pekko ({}); a separate thread polls the sockets instead. This is harmless.",
                             e.toString());
         }
     }

@@ -7,7 +7,7 @@
  * resume reading. {@link org.uitto.loop.EventLoop} polls the sockets itself and blocks only when it has no other work.
  * It never spins. See docs/internals/mechanisms/threads.md for the rationale.
  *
- * <p>It is enabled by configuration alone (config/cluster.conf): {@link org.uitto.loop.EventLoopExecutor} runs the
+ * <p>It is enabled by configuration alone (uitto.conf): {@link org.uitto.loop.EventLoopExecutor} runs the
  * dispatchers that name it, {@code uitto.event-loop.selector} is the dispatcher for Pekko's selector, and
  * {@link org.uitto.loop.TcpSelectorFinder} passes that selector to the loop. {@code uitto.event-loop.connections} is the
  * dispatcher for Pekko's connection actors, whose {@link org.uitto.loop.ConnectionMailbox} avoids waking the loop.

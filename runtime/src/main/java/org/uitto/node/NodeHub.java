@@ -14,6 +14,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -440,7 +441,10 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     private void watch(NodeId node, Contact contact) {
         ActorRef<Message> self = getContext().getSelf();
-        getContext().spawnAnonymous(CrashDetector.create(contact, () -> self.tell(new Crashed(node))));
+        getContext()
+                .spawnAnonymous(
+                        CrashDetector.create(contact, () -> self.tell(new Crashed(node))),
+                        DispatcherSelector.sameAsParent());
     }
 
     private Behavior<Message> onCrashed(Crashed crashed) {

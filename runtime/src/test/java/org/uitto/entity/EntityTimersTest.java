@@ -25,7 +25,8 @@ import org.uitto.testkit.TestKitReport;
 class EntityTimersTest {
     private static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> glasses() {
         return ReplicatedTestKit.in("glasses", system -> Sandglass.entity().hostBehavior(system))
-                .config(ConfigFactory.parseString("uitto.entities.awake = 2").withFallback(Sandglass.REGISTRATIONS));
+                .config(ConfigFactory.parseString("uitto.entities.awake = 2, uitto.pieces.max-bytes = 128 KiB")
+                        .withFallback(Sandglass.REGISTRATIONS));
     }
 
     private static void simulate(Consumer<ScriptedRun<EntityCommand<Command>>> script) {

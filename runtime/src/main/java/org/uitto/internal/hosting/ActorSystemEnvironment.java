@@ -121,7 +121,8 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
 
     @Override
     public org.apache.pekko.actor.ActorRef spawn(org.apache.pekko.actor.Props props, String name) {
-        return ((ExtendedActorSystem) Adapter.toClassic(system)).systemActorOf(props, name);
+        return ((ExtendedActorSystem) Adapter.toClassic(system))
+                .systemActorOf(props.withDispatcher(settings().raftDispatcher()), name);
     }
 
     @Override

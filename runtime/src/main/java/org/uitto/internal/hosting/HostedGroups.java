@@ -113,7 +113,8 @@ final class HostedGroups {
                             .add(environment.spawn(
                                     ReplicaForwarder.create(replica, onDemand),
                                     Members.gateName(group),
-                                    Props.empty())));
+                                    DispatcherSelector.fromConfig(
+                                            environment.settings().raftDispatcher()))));
         } else {
             forwarder.tell(new ReplicaForwarder.SwitchTo(replica));
         }

@@ -40,7 +40,9 @@ final class QuarantineRemover extends AbstractActor {
                 && remote.transport() instanceof ArteryTransport transport
                 && !remote.hasClusterOrUseUnsafe()) {
             ActorRef remover = system.systemActorOf(
-                    Props.create(QuarantineRemover.class, () -> new QuarantineRemover(transport)), NAME);
+                    Props.create(QuarantineRemover.class, () -> new QuarantineRemover(transport))
+                            .withDispatcher("pekko.actor.internal-dispatcher"),
+                    NAME);
             system.eventStream().subscribe(remover, QuarantinedEvent.class);
             return Optional.of(remover);
         }

@@ -64,14 +64,21 @@ final class Recovering extends AbstractBehavior<RaftInput> {
         this.notices = context.messageAdapter(LogNotice.class, LogChanged::new);
         this.logStore = openLog();
         ActorRef<SnapshotNotice> snapshotNotices = context.messageAdapter(SnapshotNotice.class, SnapshotChanged::new);
-        this.snapshots = Adapter.actorOf(
-                context, SnapshotStorage.props(snapshotStorageSetup(), snapshotNotices), PeerTransport.SNAPSHOTS);
+        this.snapshots = spawn(SnapshotStorage.props(snapshotStorageSetup(), snapshotNotices), PeerTransport.SNAPSHOTS);
     }
 
     private org.apache.pekko.actor.ActorRef openLog() {
         String persistenceId = LogStore.persistenceId(setup.group(), setup.self(), generation);
         Props log = LogStore.props(persistenceId, setup.random()::nextLong, notices, setup.observer()::log);
-        return Adapter.actorOf(getContext(), log, logStoreName(generation));
+        return spawn(log, logStoreName(generation));
+    }
+
+    /** Spawns a child on this actor's dispatcher, because the application may block the default one. */
+    private org.apache.pekko.actor.ActorRef spawn(Props child, String name) {
+        return Adapter.actorOf(
+                getContext(),
+                child.withDispatcher(Adapter.toClassic(getContext()).props().dispatcher()),
+                name);
     }
 
     /** Returns the actor name of the store of a generation of the log. */

@@ -50,8 +50,11 @@ enum EntityEnvelopes implements EntityAddressing {
     }
 
     @Override
-    public Object unwrap(Object event) {
-        return event instanceof Happened happened ? happened.event() : event;
+    public Object unwrap(Object value) {
+        if (value instanceof ShardingEnvelope<?> envelope) {
+            return envelope.message();
+        }
+        return value instanceof Happened happened ? happened.event() : value;
     }
 
     @Override

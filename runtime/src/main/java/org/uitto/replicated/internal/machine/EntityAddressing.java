@@ -23,9 +23,9 @@ public interface EntityAddressing {
         return Optional.empty();
     }
 
-    /** Returns the application's event that {@code event} wraps, or else {@code event}. */
-    default Object unwrap(Object event) {
-        return event;
+    /** Returns the application's command or event that {@code value} wraps, or else {@code value}. */
+    default Object unwrap(Object value) {
+        return value;
     }
 
     /** Returns what {@code event} means for the data of erased entities. */

@@ -70,6 +70,7 @@ final class EffectRunner<Event, State> {
     private final ReplyBatcher replies;
     private final DeliveryTracker deliveries;
     private final EntityAddressing entities;
+    private final SlowHandlerLogger slowHandlers;
     private final Supplier<Logger> log;
     private final Consumer<@Nullable String> onBarrier;
     private final Map<@Nullable String, EffectQueue> queues = new HashMap<>();
@@ -89,11 +90,13 @@ final class EffectRunner<Event, State> {
             DeliveryTracker deliveries,
             EntityAddressing entities,
             Consumer<@Nullable String> onBarrier,
+            SlowHandlerLogger slowHandlers,
             Supplier<Logger> log) {
         this.replies = replies;
         this.deliveries = deliveries;
         this.entities = entities;
         this.onBarrier = onBarrier;
+        this.slowHandlers = slowHandlers;
         this.log = log;
     }
 
@@ -280,6 +283,7 @@ final class EffectRunner<Event, State> {
         lastSteps[counterOf(handled.entityId)] = ++stepCount;
         ActorRef<Object> ask =
                 handled.origin.replyTo().filter(ReplyTargets::isAsk).orElse(null);
+        long startMillis = slowHandlers.nowMillis();
         if (ask == null) {
             runSideEffect(step, handled.stateAfter);
         } else {
@@ -288,6 +292,12 @@ final class EffectRunner<Event, State> {
                     handled.isAnswered || handled.isAskAnsweredDirectly,
                     () -> runSideEffect(step, handled.stateAfter));
         }
+        List<Event> events = Inside.events(handled.effect);
+        slowHandlers.check(
+                startMillis,
+                "thenRun after",
+                events.isEmpty() ? null : entities.unwrap(events.get(0)),
+                handled.entityId);
         return true;
     }
 

@@ -105,6 +105,7 @@ public final class LeaderTermState<Command, Event, State> {
     private final Deduplicator deduplicator;
     private final EffectRunner<Event, State> effects;
     private final RejectedCommandLogger rejections;
+    private final SlowHandlerLogger slowHandlers;
     private final CommandEntryWriter entries;
     private final DeliveryTracker deliveries;
     private final CommandMailboxes<Command> mailboxes;
@@ -146,7 +147,9 @@ public final class LeaderTermState<Command, Event, State> {
         this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
         this.deliveries = new DeliveryTracker(term, replies, setup.context());
         this.mailboxes = new CommandMailboxes<>(term, setup.context(), entities);
-        this.effects = new EffectRunner<>(replies, deliveries, entities, mailboxes::release, setup.context()::getLog);
+        this.slowHandlers = new SlowHandlerLogger(setup.context(), setup.clock());
+        this.effects = new EffectRunner<>(
+                replies, deliveries, entities, mailboxes::release, slowHandlers, setup.context()::getLog);
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
     }
 
@@ -399,6 +402,7 @@ public final class LeaderTermState<Command, Event, State> {
             return true;
         }
         Rejection rejection;
+        long startMillis = slowHandlers.nowMillis();
         try {
             Effect<Event, State> effect = machine.handle(speculative, command);
             if (!Inside.events(effect).isEmpty()) {
@@ -422,6 +426,8 @@ public final class LeaderTermState<Command, Event, State> {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             rejections.logRejection(command, "was not handled: its handler failed", e);
             rejection = Rejection.of("Its handler failed: " + ApplicationExceptionPolicy.describe(e));
+        } finally {
+            slowHandlers.check(startMillis, "the command or event handler of", entities.unwrap(command), entityId);
         }
         reject(queued, rejection);
         return true;

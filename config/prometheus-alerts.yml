@@ -104,6 +104,13 @@ groups:
         annotations:
           summary: The p99 fsync latency on node {{ $labels.node }} is above 100 ms.
 
+      - alert: UittoStoreDiskFull
+        expr: uitto_store_full > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The disk store of node {{ $labels.node }} is nearly out of space. Its groups reject writes that would grow their state.
+
       - alert: UittoMemoryLimit
         expr: uitto_node_memory_full > 0
         for: 1m

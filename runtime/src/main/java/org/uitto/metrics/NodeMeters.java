@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -20,6 +23,9 @@ import org.uitto.journal.SegmentJournal;
 import org.uitto.log.GroupId;
 import org.uitto.node.ClusterClock;
 import org.uitto.replicated.internal.memory.HeapMonitor;
+import org.uitto.store.internal.StoreProvider;
+import org.uitto.store.internal.StoreUsage;
+import org.uitto.store.internal.Stores;
 
 /** The node-level meters. */
 final class NodeMeters {
@@ -82,6 +88,7 @@ final class NodeMeters {
                 "How far the node's clock is ahead of the median of its peers' clocks; negative if it is behind",
                 () -> clock.skewMillis() / 1000.0);
         registerMemoryMeters(HeapMonitor.get(node));
+        registerStoreMeters(Stores.get(node));
         this.journal = Optional.of(settings.getString("uitto.log.journal"))
                 .filter(plugin -> settings.hasPath(plugin + ".class")
                         && settings.getString(plugin + ".class").equals(SegmentJournal.class.getName()))
@@ -104,6 +111,32 @@ final class NodeMeters {
                 "uitto.node.memory.rejections",
                 "Number of commands that the node has rejected as leader, because a member was at its memory limit",
                 heap::rejectionCount);
+    }
+
+    private void registerStoreMeters(Stores stores) {
+        Function<ToDoubleFunction<StoreUsage>, DoubleSupplier> usage = value -> () -> stores.started()
+                .flatMap(StoreProvider::usage)
+                .map(value::applyAsDouble)
+                .orElse(0.0);
+        meters.gauge(
+                "uitto.store.used",
+                "bytes",
+                "The size of the disk store's current files",
+                usage.apply(StoreUsage::usedBytes));
+        meters.gauge(
+                "uitto.store.free",
+                "bytes",
+                "Free disk space above uitto.store.min-free-space",
+                usage.apply(StoreUsage::freeBytes));
+        meters.gauge(
+                "uitto.store.memory", "bytes", "Native memory of the disk store", usage.apply(StoreUsage::memoryBytes));
+        meters.counter(
+                "uitto.store.reads", "Number of keys looked up in the disk store", usage.apply(StoreUsage::readCount));
+        meters.gauge(
+                "uitto.store.full",
+                null,
+                "1 while the disk is nearly full, so that the node's groups reject writes that would grow their state",
+                () -> stores.started().flatMap(StoreProvider::diskShortage).isPresent() ? 1 : 0);
     }
 
     private Runnable registerJournalMeters(DiskUsageProbe usage) {

@@ -97,8 +97,8 @@ public abstract sealed class ReplicationException extends RuntimeException {
     }
 
     /**
-     * The command would have grown the state, and a member of the group has reached {@code uitto.memory.limit}. It had no effect.
-     * Reads, and commands that shrink the state, still work.
+     * The command would have grown the state, and a member of the group has reached {@code uitto.memory.limit} or
+     * {@code uitto.store.min-free-space}. It had no effect. Reads, and commands that shrink the state, still work.
      *
      * @see MemoryLimitExempt
      */

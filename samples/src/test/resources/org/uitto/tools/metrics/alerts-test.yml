@@ -83,6 +83,18 @@ tests:
             exp_annotations: { summary: 'The journal disk of node b is predicted to be full within 4 hours.' }
       - { eval_time: 5h30m, alertname: UittoJournalFull, exp_alerts: [] }
 
+  - name: The disk store runs out of space
+    interval: 1m
+    input_series:
+      - { series: 'uitto_store_full{cluster="one",node="a"}', values: '0x10 1x10' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: UittoStoreDiskFull, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: UittoStoreDiskFull
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: one, node: a }
+            exp_annotations: { summary: 'The disk store of node a is nearly out of space. Its groups reject writes that would grow their state.' }
+
   - name: The heap has a brief peak, then stays nearly full, and then reaches the limit
     interval: 1m
     input_series:

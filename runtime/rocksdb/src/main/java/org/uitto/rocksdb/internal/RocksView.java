@@ -77,10 +77,14 @@ final class RocksView implements StoreView {
     public List<byte @Nullable []> getAll(List<byte[]> keys) {
         reads.add(keys.size());
         return read(db -> {
-            // multiGetAsList does not distinguish a failed read from an absent key.
-            List<byte @Nullable []> values = new ArrayList<>(keys.size());
-            for (byte[] key : keys) {
-                values.add(db.get(handle.options, key));
+            List<byte @Nullable []> values =
+                    new ArrayList<>(keys.isEmpty() ? List.of() : db.multiGetAsList(handle.options, keys));
+            for (int i = 0; i < keys.size(); i++) {
+                if (values.get(i) == null) {
+                    // multiGetAsList returns null for a failed read too. For an absent key, this only repeats the
+                    // filter lookups.
+                    values.set(i, db.get(handle.options, keys.get(i)));
+                }
             }
             return values;
         });

@@ -36,6 +36,9 @@ public final class MemoryReportBatch {
         }
         String[] parts = (((SerializedCommands) batch.payload()).bytes().utf8String() + "\n\n").split("\n", -1);
         return new MemoryReport(
-                parts[0], Optional.of(parts[1]).filter(limit -> !limit.isEmpty()), Boolean.parseBoolean(parts[2]));
+                parts[0],
+                Optional.of(parts[1]).filter(limit -> !limit.isEmpty()),
+                Boolean.parseBoolean(parts[2]),
+                false);
     }
 }

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.compatibility.MemoryReportBatch;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -19,10 +20,12 @@ import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CheckMemory;
 import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
+import org.uitto.store.internal.StoreSettings;
 
 /**
  * The memory limit as one replica sees it. Every member must apply what the leader commits, so the limit of a group is reached
- * when that of any member is. A follower therefore reports its own to the leader. Not thread-safe.
+ * when that of any member is. A follower therefore reports its own to the leader. A nearly full disk of the disk store counts
+ * as a reached limit. Not thread-safe.
  */
 public final class GroupMemoryLimit {
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(5);
@@ -32,7 +35,7 @@ public final class GroupMemoryLimit {
 
     private static final int MAX_CAUSES = 100;
 
-    private record Received(String limit, boolean isCritical, long atNanos) {}
+    private record Received(MemoryReport report, long atNanos) {}
 
     private final NodeId self;
     private final HeapMonitor heap;
@@ -77,7 +80,7 @@ public final class GroupMemoryLimit {
     /** Subscribes the replica to {@link CheckMemory}, until {@link #stop}. */
     public void start() {
         heap.subscribe(listener);
-        if (heap.isFull()) {
+        if (isReached()) {
             listener.run();
         }
     }
@@ -88,11 +91,13 @@ public final class GroupMemoryLimit {
 
     /** Returns whether any member is known to have reached its limit. */
     public boolean isReached() {
-        return heap.isFull() || !reports.isEmpty();
+        return heap.isFull() || heap.diskShortage().isPresent() || !reports.isEmpty();
     }
 
     private boolean isCritical() {
-        return heap.isCritical() || reports.values().stream().anyMatch(Received::isCritical);
+        return heap.isCritical()
+                || reports.values().stream()
+                        .anyMatch(received -> received.report().isCritical());
     }
 
     /** Returns whether this node itself has reached its limit. */
@@ -102,47 +107,61 @@ public final class GroupMemoryLimit {
 
     /** Returns which member has reached its limit, in words; empty if none is known to have. */
     public Optional<String> reached() {
-        return heap.reachedLimit()
-                .map(limit -> describe(self.value(), limit))
-                .or(() -> reports.entrySet().stream()
-                        .findFirst()
-                        .map(report ->
-                                describe(report.getKey(), report.getValue().limit())));
+        return firstReached().map(GroupMemoryLimit::describe);
     }
 
-    private static String describe(String node, String limit) {
-        return "node " + node + " has reached " + HeapMonitor.SETTING + " (" + limit + ")";
+    private Optional<MemoryReport> firstReached() {
+        return Optional.of(ownReport())
+                .filter(own -> own.limit().isPresent())
+                .or(() -> reports.values().stream().findFirst().map(Received::report));
+    }
+
+    private MemoryReport ownReport() {
+        Optional<String> memory = heap.reachedLimit();
+        // Older groups have nothing in the disk store, and their reports cannot name it.
+        Optional<String> disk = heap.diskShortage()
+                .filter(shortage -> memory.isEmpty() && agreedVersion.getAsInt() >= ProtocolVersion.FOURTH);
+        return new MemoryReport(self.value(), memory.or(() -> disk), heap.isCritical(), disk.isPresent());
+    }
+
+    private static String describe(MemoryReport report) {
+        return "node " + report.node() + " has reached "
+                + (report.isDisk() ? StoreSettings.MIN_FREE_SPACE : HeapMonitor.SETTING) + " ("
+                + report.limit().orElseThrow() + ")";
     }
 
     /** Returns why the leader must reject a command that changes the state's size with this {@code sign}; empty if it need not. */
     public Optional<Rejection> rejection(int sign) {
-        Optional<String> reached = reached();
+        Optional<MemoryReport> reached = firstReached();
         // Even a write that keeps the size needs memory: for the log, and for the old version while a snapshot holds
         // it.
         if (reached.isEmpty() || sign < 0 || (sign == 0 && !isCritical())) {
             return Optional.empty();
         }
         heap.countRejection();
+        boolean isDisk = reached.get().isDisk();
+        String remedy = isDisk
+                ? "Enlarge the disk or delete data; see UittoStoreDiskFull"
+                : "Delete data, raise -Xmx, or store entities on disk (uitto.entities.store = disk); see UittoMemoryLimit";
         return Optional.of(new Rejection(
                 ErrorCode.MEMORY_LIMIT,
-                "Memory limit reached: " + reached.get()
+                (isDisk ? "Disk nearly full: " : "Memory limit reached: ") + describe(reached.get())
                         + ", and this command would " + (sign > 0 ? "grow" : "not shrink")
-                        + " the state. Nothing was persisted. Reads and deletions still work."
-                        + " Delete data or raise -Xmx; see UittoMemoryLimit in docs/operate/runbook.md."));
+                        + " the state. Nothing was persisted. Reads and deletions still work. " + remedy
+                        + " in docs/operate/runbook.md."));
     }
 
     /** Reports this node's limit to the leader, and expires the reports of others. Repeats while there is either. */
     public void check() {
-        Optional<String> limit = heap.reachedLimit();
-        if (limit.isPresent() || hasReported) {
-            hasReported = limit.isPresent();
-            MemoryReport report = new MemoryReport(self.value(), limit, heap.isCritical());
+        MemoryReport own = ownReport();
+        if (own.limit().isPresent() || hasReported) {
+            hasReported = own.limit().isPresent();
             leaderContact
                     .get()
                     .ifPresent(leader -> network.accept(
                             leader,
                             MemoryReportBatch.encode(
-                                    report,
+                                    own,
                                     agreedVersion.getAsInt(),
                                     context.getSystem().ignoreRef())));
         }
@@ -156,8 +175,7 @@ public final class GroupMemoryLimit {
     public void onReport(MemoryReport report) {
         report.limit()
                 .ifPresentOrElse(
-                        limit -> reports.put(
-                                report.node(), new Received(limit, report.isCritical(), nanoTime.getAsLong())),
+                        limit -> reports.put(report.node(), new Received(report, nanoTime.getAsLong())),
                         () -> reports.remove(report.node()));
         if (!scheduler.isTimerActive(new CheckMemory())) {
             check();

@@ -17,10 +17,13 @@ import org.slf4j.LoggerFactory;
 import org.uitto.log.internal.InMemoryLog;
 import org.uitto.platform.Heap;
 import org.uitto.platform.Platform;
+import org.uitto.store.internal.StoreProvider;
+import org.uitto.store.internal.Stores;
 
 /**
  * Monitors the heap for the replicas of an actor system, and notifies them when it reaches or leaves the memory limit. Does
- * nothing if the limit is off, or in a simulation, whose result must not depend on the real heap. Thread-safe.
+ * nothing if the limit is off, or in a simulation, whose result must not depend on the real heap. It also passes on a
+ * shortage of space for the disk store, which has the same effect. Thread-safe.
  */
 public final class HeapMonitor implements Extension {
     /** The path of the limit. */
@@ -46,6 +49,7 @@ public final class HeapMonitor implements Extension {
     private volatile boolean isFull;
     private volatile boolean isCritical;
     private volatile boolean isMeasuring;
+    private volatile Optional<String> diskShortage = Optional.empty();
     private boolean isStarted;
 
     private HeapMonitor(ActorSystem<?> system) {
@@ -118,15 +122,15 @@ public final class HeapMonitor implements Extension {
         return (bytes >> 20) + " MiB";
     }
 
-    /** Runs {@code listener}, on any thread, after each change of {@link #isFull} or {@link #isCritical}. The first call starts the monitoring. */
+    /** Runs {@code listener}, on any thread, after each change of {@link #isFull}, {@link #isCritical} or {@link #diskShortage}. The first call starts the monitoring. */
     synchronized void subscribe(Runnable listener) {
         listeners.add(listener);
-        if (!isStarted && limit != null) {
+        boolean hasDisk =
+                Stores.get(system).started().flatMap(StoreProvider::usage).isPresent();
+        if (!isStarted && (limit != null || hasDisk)) {
             isStarted = true;
-            HeapLimit own = limit;
             system.scheduler()
-                    .scheduleWithFixedDelay(
-                            SAMPLE_INTERVAL, SAMPLE_INTERVAL, () -> sample(own), system.executionContext());
+                    .scheduleWithFixedDelay(SAMPLE_INTERVAL, SAMPLE_INTERVAL, this::sample, system.executionContext());
         }
     }
 
@@ -141,7 +145,23 @@ public final class HeapMonitor implements Extension {
         }
     }
 
-    private void sample(HeapLimit own) {
+    /** Returns the free space in words, if the disk store has less than its minimum. */
+    Optional<String> diskShortage() {
+        return diskShortage;
+    }
+
+    private void sample() {
+        Optional<String> shortage = Stores.get(system).started().flatMap(StoreProvider::diskShortage);
+        if (!shortage.equals(diskShortage)) {
+            diskShortage = shortage;
+            listeners.forEach(Runnable::run);
+        }
+        if (limit != null) {
+            sampleHeap(limit);
+        }
+    }
+
+    private void sampleHeap(HeapLimit own) {
         if (isMeasuring) {
             return;
         } else if (own.sample(hasDataChanged)) {
@@ -175,7 +195,8 @@ public final class HeapMonitor implements Extension {
             if (isFull) {
                 LOG.warn(
                         "Memory limit reached: {} of the heap are live, and {} allows {}. The groups of this node reject writes"
-                                + " that would grow their state. Delete data, move groups to other nodes, or raise -Xmx; see"
+                                + " that would grow their state. Delete data, move groups to other nodes, raise -Xmx,"
+                                + " or store entities on disk (uitto.entities.store = disk); see"
                                 + " UittoMemoryLimit in docs/operate/runbook.md.",
                         mebibytes(own.estimatedBytes()),
                         SETTING,

@@ -263,8 +263,10 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      *
      * @param limit the limit of the node, in words; empty if the node is below it
      * @param isCritical whether its heap is nearly exhausted
+     * @param isDisk whether the limit is the minimum free space of its disk store
      */
-    record MemoryReport(String node, Optional<String> limit, boolean isCritical) implements ReplicaInput {}
+    record MemoryReport(String node, Optional<String> limit, boolean isCritical, boolean isDisk)
+            implements ReplicaInput {}
 
     /** A task of the state machine, for the thread of the replica. Local only. */
     record RunTask(Runnable task) implements ReplicaInput {}

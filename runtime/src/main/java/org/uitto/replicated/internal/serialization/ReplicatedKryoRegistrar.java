@@ -318,6 +318,6 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 COMPARISON,
                 (output, comparison) -> StateComparisonCodec.write(output, limits, comparison),
                 input -> StateComparisonCodec.read(input, limits));
-        messages.addFields(MemoryReport.class, MEMORY_REPORT, TEXT, TEXT.optional(), BOOLEAN);
+        messages.addFields(MemoryReport.class, MEMORY_REPORT, TEXT, TEXT.optional(), BOOLEAN, BOOLEAN);
     }
 }

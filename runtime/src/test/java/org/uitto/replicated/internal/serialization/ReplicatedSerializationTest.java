@@ -312,7 +312,8 @@ class ReplicatedSerializationTest {
                 Arguments.of(rejected(ErrorCode.SLICES_MOVED, "no"), 156, rejectedHex("04", "no") + "01" + "010102"),
                 Arguments.of(rejected(ErrorCode.MEMORY_LIMIT, "no"), 156, rejectedHex("04", "no") + "01" + "010103"),
                 Arguments.of(new CommandResults(List.of(new ReplyLost(3, 0)), 0), 156, "0001" + "0300" + "01" + "0100"),
-                Arguments.of(new MemoryReport("n1", Optional.of("no"), true), 510, "6eb1" + "016eef" + "01"),
+                Arguments.of(
+                        new MemoryReport("n1", Optional.of("no"), true, false), 510, "6eb1" + "016eef" + "01" + "00"),
                 Arguments.of(
                         new TaggedStatus(troubled("t", true)),
                         511,
@@ -461,7 +462,7 @@ class ReplicatedSerializationTest {
 
     @Test
     void aMemoryReportIsACommandBatchBeforeVersion4() throws KryoSerializationException {
-        MemoryReport report = new MemoryReport("n", Optional.of("m"), true);
+        MemoryReport report = new MemoryReport("n", Optional.of("m"), true, false);
         String batch = REF + "000001010000" + "01" + "08" + "6e0a6d0a74727565";
 
         assertEquals(report, MemoryReportBatch.encode(report, 4, ref()));

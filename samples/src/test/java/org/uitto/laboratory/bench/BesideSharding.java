@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -99,7 +100,7 @@ final class BesideSharding implements AutoCloseable {
                 System.out.println(sharding.run(Math.min(entities, ACTIVE_ENTITIES), measuring));
             }
         }
-        try (EntitiesBench bench = new EntitiesBench(entities, 1, line -> {})) {
+        try (EntitiesBench bench = new EntitiesBench(entities, 1, Optional.empty(), line -> {})) {
             System.out.println("Uitto: " + bench.measure(warming, measuring));
         }
     }

@@ -8,8 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -138,6 +141,15 @@ public final class BenchCommand implements Callable<Integer> {
     private int entityGroups = 1;
 
     @Option(
+            names = "--store",
+            split = ",",
+            paramLabel = "disk|heap",
+            description =
+                    "Measures the --entities in this store: random and hot writes, memory, restart, failover and a split."
+                            + " With disk, nodes have 1 GiB of heap. disk,heap measures both, and prints the ratios.")
+    private List<EntitiesBench.Store> stores = new ArrayList<>();
+
+    @Option(
             names = "--report",
             paramLabel = "FILE",
             description = "Writes a self-contained HTML page with charts of latency against throughput.")
@@ -156,6 +168,10 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException, TimeoutException, IOException {
         check();
         PrintWriter out = spec.commandLine().getOut();
+        if (!stores.isEmpty()) {
+            measureStores(out);
+            return ExitCode.OK;
+        }
         Benchmark chosen = openAlternative(out);
         if (chosen != null) {
             try (chosen) {
@@ -174,6 +190,35 @@ public final class BenchCommand implements Callable<Integer> {
         return measured.stream().allMatch(measurement -> measurement.errors() == 0) ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    /** Runs one store after the other, so that the background work of one does not slow down the other. */
+    private void measureStores(PrintWriter out)
+            throws InterruptedException, ExecutionException, TimeoutException, IOException {
+        Map<EntitiesBench.Store, Map<String, Object>> results = new EnumMap<>(EntitiesBench.Store.class);
+        for (EntitiesBench.Store store : stores) {
+            try (Benchmark bench = new EntitiesBench(
+                    alternative.entities,
+                    entityGroups,
+                    Optional.of(store),
+                    spec.commandLine().getErr()::println)) {
+                Map<String, Object> figures = bench.measure(warmupTime(), measureTime());
+                results.put(store, figures);
+                print(out, figures);
+            }
+        }
+        Map<String, Object> disk = results.get(EntitiesBench.Store.DISK);
+        Map<String, Object> heap = results.get(EntitiesBench.Store.HEAP);
+        if (disk != null && heap != null) {
+            Map<String, Object> ratios = new LinkedHashMap<>();
+            for (String kind : List.of("writes", "hot_writes")) {
+                if (disk.get(kind + "_per_second") instanceof Long onDisk
+                        && heap.get(kind + "_per_second") instanceof Long onHeap) {
+                    ratios.put(kind + "_disk_to_heap", Math.round(100.0 * onDisk / onHeap) / 100.0);
+                }
+            }
+            print(out, ratios);
+        }
+    }
+
     private Duration measureTime() {
         return Duration.ofSeconds(seconds != null ? seconds : alternative.entities > 0 ? 30 : 10);
     }
@@ -188,7 +233,10 @@ public final class BenchCommand implements Callable<Integer> {
             return new GroupsBench(alternative.groups);
         } else if (alternative.entities > 0) {
             return new EntitiesBench(
-                    alternative.entities, entityGroups, spec.commandLine().getErr()::println);
+                    alternative.entities,
+                    entityGroups,
+                    Optional.empty(),
+                    spec.commandLine().getErr()::println);
         } else if (alternative.entityGrowth > 0) {
             return new EntityGrowthBench(alternative.entityGrowth, step -> print(out, step));
         } else if (alternative.metrics > 0) {
@@ -264,14 +312,17 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private void check() {
+        int maxEntities = stores.equals(List.of(EntitiesBench.Store.DISK)) ? 500_000_000 : 50_000_000;
         if (inFlight.stream().anyMatch(count -> count < 1 || count > 50_000)) {
             throw invalid("--in-flight: each must be from 1 to 50000.");
         } else if (payload < 0 || payload > MAX_PAYLOAD_BYTES) {
             throw invalid("--payload: must be from 0 to " + MAX_PAYLOAD_BYTES + " bytes.");
         } else if (alternative.groups < 0 || alternative.groups > 10_000) {
             throw invalid("--groups must be from 1 to 10000.");
-        } else if (alternative.entities < 0 || alternative.entities > 50_000_000) {
-            throw invalid("--entities must be from 1 to 50000000.");
+        } else if (alternative.entities < 0 || alternative.entities > maxEntities) {
+            throw invalid("--entities must be from 1 to 50000000, or to 500000000 with --store disk.");
+        } else if (!stores.isEmpty() && alternative.entities == 0) {
+            throw invalid("--store requires --entities.");
         } else if (alternative.entityGrowth < 0 || alternative.entityGrowth > 100_000_000) {
             throw invalid("--entity-growth must be from 1 to 100000000.");
         } else if (entityGroups < 1 || entityGroups > 128) {

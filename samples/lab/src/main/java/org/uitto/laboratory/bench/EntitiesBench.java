@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.uitto.NodeStatus;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntitySplitting;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.internal.run.Latencies;
@@ -27,25 +29,38 @@ import org.uitto.replicated.ReplicaStatus;
 
 /**
  * Benchmarks many entities against one replicated actor on the same nodes: writes to random and to active entities,
- * memory use, restart time and failover time.
+ * memory use, restart time and failover time. Given a {@link Store}, it measures that store instead of the single actor, and a split.
  */
 final class EntitiesBench implements Benchmark {
+    /** The values of {@code uitto.entities.store}. */
+    enum Store {
+        HEAP,
+        DISK;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     private static final Duration REPLY_TIMEOUT = EntityWorkload.REPLY_TIMEOUT;
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int IN_FLIGHT = 256;
     private static final int FEW_IN_FLIGHT = 16;
     private static final int WARM = 1_000;
+    private static final int HOT = 10_000;
     private static final int ROUNDS = 5;
     private static final int KILLS = 3;
 
     /** Balances the leaders quickly, before the measurement starts. */
     private static final String SETTINGS = """
-            uitto.entities.groups = %s
+            uitto.entities { groups = %s, store = %s }
             uitto.leaders { check-interval = 1 s, settle-after = 1 s }
             """;
 
     private final int count;
+    private final Optional<Store> store;
     private final LocalCluster cluster;
     private final Run run;
     private final EntityWorkload entities;
@@ -59,11 +74,16 @@ final class EntitiesBench implements Benchmark {
      * @param groupCount the number of groups over which the entities are spread
      * @param progress receives a line before each phase, because the phases take minutes
      */
-    EntitiesBench(int count, int groupCount, Consumer<String> progress) {
+    EntitiesBench(int count, int groupCount, Optional<Store> store, Consumer<String> progress) {
         this.count = count;
+        this.store = store;
+        List<String> javaOptions = new ArrayList<>(javaOptions(count));
+        if (store.equals(Optional.of(Store.DISK))) {
+            javaOptions.add("-Xmx1g");
+        }
         this.cluster = LocalCluster.create(
                 List.of(SampleActor.LEDGER, SampleActor.LEAVES),
-                new LocalCluster.Options(SETTINGS.formatted(groupCount), javaOptions(count)));
+                new LocalCluster.Options(SETTINGS.formatted(groupCount, store.orElse(Store.HEAP)), javaOptions));
         this.run = new Run(cluster, progress);
         this.entities = new EntityWorkload(run.client(), cluster);
     }
@@ -92,11 +112,57 @@ final class EntitiesBench implements Benchmark {
             awaitReady(node);
         }
 
+        return store.isPresent() ? measureStore(warmup, measuring) : measureBesideOneActor(warmup, measuring);
+    }
+
+    private Map<String, Object> measureStore(Duration warmup, Duration measuring)
+            throws InterruptedException, ExecutionException, TimeoutException, IOException {
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("store", store.orElseThrow().toString());
+        run.resetClock();
+        entities.load(count, run::log);
+        figures.put("load_s", run.seconds());
+        figures.put("entities", requireAllEntities());
+        run.log("Warming up and measuring, after " + figures);
+        interleave(writesAmong(HOT), writesAmong(count), IN_FLIGHT, warmup);
+        LatencyPair busy = interleave(writesAmong(HOT), writesAmong(count), IN_FLIGHT, measuring);
+        figures.put("writes_per_second", perSecond(busy.other(), measuring));
+        figures.put("p99_us", busy.other().getValueAtPercentile(99) / 1000);
+        figures.put("hot_writes_per_second", perSecond(busy.one(), measuring));
+        figures.put("hot_p99_us", busy.one().getValueAtPercentile(99) / 1000);
+        NodeFootprint.peakResidentMebibytes(cluster).ifPresent(peak -> figures.put("process_peak_mib", peak));
+        figures.put("heap_mib", heapMebibytes());
+        String node = cluster.nodes().get(0);
+        figures.put("disk_mib", NodeFootprint.diskMebibytes(cluster.dataOf(node)));
+        run.log("Restarting, killing leaders and splitting, after " + figures);
+        figures.put("restart_s", restartSeconds(node));
+        figures.put("failover_ms", failoverMillis(writesAmong(count)));
+        Histogram duringSplit = run(writesAmong(count), IN_FLIGHT, () -> {
+            TimeUnit.SECONDS.sleep(1);
+            Run.join(EntitySplitting.of(run.client()).split(TextEntity.KEY, TextEntity.KEY.group(), Run.TIMEOUT));
+            TimeUnit.SECONDS.sleep(4);
+        });
+        figures.put("split_pause_ms", TimeUnit.NANOSECONDS.toMillis(duringSplit.getMaxValue()));
+        requireAllEntities();
+        return figures;
+    }
+
+    private Supplier<CompletionStage<Long>> writesAmong(int entityCount) {
+        return () -> entities.write(ThreadLocalRandom.current().nextInt(Math.min(count, entityCount)));
+    }
+
+    private int requireAllEntities() throws InterruptedException, ExecutionException, TimeoutException {
+        int found = Run.join(ClusterSharding.get(run.client()).count(TextEntity.KEY, REPLY_TIMEOUT));
+        if (found != count) {
+            throw new IllegalStateException("Found " + found + " of " + count + " entities\n" + cluster.lastOutput());
+        }
+        return found;
+    }
+
+    private Map<String, Object> measureBesideOneActor(Duration warmup, Duration measuring)
+            throws InterruptedException, ExecutionException, TimeoutException, IOException {
         LedgerWrites oneActor = new LedgerWrites(run.client(), REPLY_TIMEOUT);
-        Supplier<CompletionStage<Long>> anyEntity =
-                () -> entities.write(ThreadLocalRandom.current().nextInt(count));
-        Supplier<CompletionStage<Long>> activeEntity =
-                () -> entities.write(ThreadLocalRandom.current().nextInt(Math.min(count, WARM)));
+        Supplier<CompletionStage<Long>> anyEntity = writesAmong(count);
         run.print("Creating " + count + " entities");
         entities.fillTo(count);
         run.print("Warming up and measuring for about "
@@ -108,15 +174,10 @@ final class EntitiesBench implements Benchmark {
         LatencyPair busy = interleave(oneActor, anyEntity, IN_FLIGHT, measuring);
         run.print("Writes/s: " + perSecond(busy.other(), measuring) + " to entities, "
                 + perSecond(busy.one(), measuring) + " to one actor");
-        LatencyPair calm = interleave(activeEntity, anyEntity, FEW_IN_FLIGHT, measuring.dividedBy(3));
+        LatencyPair calm = interleave(writesAmong(WARM), anyEntity, FEW_IN_FLIGHT, measuring.dividedBy(3));
 
         Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put(
-                "entities",
-                ClusterSharding.get(run.client())
-                        .count(TextEntity.KEY, REPLY_TIMEOUT)
-                        .toCompletableFuture()
-                        .get());
+        figures.put("entities", requireAllEntities());
         figures.put("entity_groups", groups.size() - 1);
         figures.put("writes_per_second", perSecond(busy.other(), measuring));
         figures.put("one_group_writes_per_second", perSecond(busy.one(), measuring));

@@ -4,16 +4,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.workload.TextEntity;
@@ -24,6 +30,9 @@ final class EntityWorkload {
     static final int PAYLOAD_BYTES = 100;
 
     private static final int FILL_IN_FLIGHT = 2048;
+    private static final int WRITES_PER_REPLY = 512;
+    private static final int REPLIES_IN_FLIGHT = 8;
+    private static final int ENTITIES_PER_REPORT = 5_000_000;
 
     private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
     private static final long MIN_HEAP_MIB = 2048;
@@ -47,9 +56,48 @@ final class EntityWorkload {
     }
 
     CompletionStage<Long> write(int entity) {
-        return ClusterSharding.get(client)
-                .entityRefFor(TextEntity.KEY, "leaf-" + entity)
-                .ask(replyTo -> new TextEntity.Write(payload, replyTo), REPLY_TIMEOUT);
+        return refOf(entity).ask(replyTo -> new TextEntity.Write(payload, replyTo), REPLY_TIMEOUT);
+    }
+
+    private EntityRef<TextEntity.Write> refOf(int entity) {
+        return ClusterSharding.get(client).entityRefFor(TextEntity.KEY, idOf(entity));
+    }
+
+    private static String idOf(int entity) {
+        return "leaf-" + entity;
+    }
+
+    /**
+     * Creates the first {@code count} entities as fast as possible: slice by slice, which spares the disk store most compactions, and with
+     * one reply for many commands.
+     */
+    void load(int count, Consumer<String> progress) throws InterruptedException, ExecutionException {
+        int[] firstInSlice = new int[EntityTypeKey.SLICES];
+        int[] nextInSlice = new int[count];
+        Arrays.fill(firstInSlice, -1);
+        for (int entity = count - 1; entity >= 0; entity--) {
+            int slice = TextEntity.KEY.sliceOf(idOf(entity));
+            nextInSlice[entity] = firstInSlice[slice];
+            firstInSlice[slice] = entity;
+        }
+        TextEntity.Write unanswered = new TextEntity.Write(payload, client.ignoreRef());
+        Deque<CompletionStage<Long>> replies = new ArrayDeque<>();
+        for (int first : firstInSlice) {
+            for (int entity = first; entity >= 0; entity = nextInSlice[entity]) {
+                int sent = created.incrementAndGet();
+                if (sent % WRITES_PER_REPLY == 0 || nextInSlice[entity] < 0) {
+                    replies.add(write(entity));
+                } else {
+                    refOf(entity).tell(unanswered);
+                }
+                while (replies.size() > (sent == count ? 0 : REPLIES_IN_FLIGHT)) {
+                    replies.remove().toCompletableFuture().get();
+                }
+                if (sent % ENTITIES_PER_REPORT == 0) {
+                    progress.accept("Created " + sent + " entities");
+                }
+            }
+        }
     }
 
     /**

@@ -44,7 +44,7 @@ final class BackupFormat {
     /** Term and index of the last entry (8 bytes each). */
     static final byte GROUP_END = 6;
 
-    /** The number of groups (4 bytes). */
+    /** The number of groups (4 bytes). In a partial backup, the names of the missing groups follow, one in each line. */
     static final byte END = 7;
 
     static final int RECORD_HEADER_BYTES = 5;

@@ -65,7 +65,7 @@ final class BackupJob {
                                 : String.join(" ", new LinkedHashSet<>(failed.values())));
             }
             fullInstead.removeAll(failed.keySet());
-            BackupSummary summary = writer.finish();
+            BackupSummary summary = writer.finish(failed.keySet());
             return new BackupReport(file, Files.size(file), summary, List.copyOf(fullInstead), failed, unresponsive);
         }
     }

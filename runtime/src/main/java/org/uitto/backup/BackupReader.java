@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.UTFDataFormatException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -42,6 +43,9 @@ final class BackupReader {
 
         /** Receives the next page of the event history of the group that has ended last. */
         default void history(EventPage page) throws IOException {}
+
+        /** Receives the names of the groups that could not be copied. */
+        default void missing(List<String> groups) {}
     }
 
     private final Path file;
@@ -176,6 +180,9 @@ final class BackupReader {
                     throw new IllegalArgumentException(
                             "it has " + groups + " groups, which does not match the count in its end record.");
                 }
+                visitor.missing(new String(body, Integer.BYTES, body.length - Integer.BYTES, StandardCharsets.UTF_8)
+                        .lines()
+                        .toList());
                 return true;
             }
             default -> throw new IllegalArgumentException("unknown record kind " + kind + ".");

@@ -22,10 +22,17 @@ import org.uitto.log.SnapshotInfo;
  *
  * @param label the file's header
  * @param groups the groups that it contains, in file order
+ * @param missing the groups that could not be copied; the backup is partial if there are any
  */
-public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
+public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing) {
     public BackupSummary {
         groups = List.copyOf(groups);
+        missing = List.copyOf(missing);
+    }
+
+    /** Creates the summary of a complete backup. */
+    public BackupSummary(BackupLabel label, List<GroupBackup> groups) {
+        this(label, groups, List.of());
     }
 
     /**
@@ -76,9 +83,15 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
         private LogPosition last = LogPosition.ZERO;
         private long entryCount;
         private long entryBytes;
+        private List<String> missing = List.of();
 
         BackupSummary summary() {
-            return new BackupSummary(label, List.copyOf(groups.values()));
+            return new BackupSummary(label, List.copyOf(groups.values()), missing);
+        }
+
+        @Override
+        public void missing(List<String> names) {
+            missing = names;
         }
 
         @Override

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
@@ -110,10 +112,14 @@ final class BackupWriter implements Closeable {
     }
 
     /** Ends the file, fsyncs it, verifies it by reading it back, and gives it its final name. */
-    BackupSummary finish() throws IOException {
+    BackupSummary finish(Collection<String> missing) throws IOException {
+        byte[] names = String.join("\n", missing).getBytes(StandardCharsets.UTF_8);
         record(
                 BackupFormat.END,
-                ByteBuffer.allocate(Integer.BYTES).putInt(groups).array());
+                ByteBuffer.allocate(Integer.BYTES + names.length)
+                        .putInt(groups)
+                        .put(names)
+                        .array());
         channel.force(true);
         BackupSummary summary = BackupSummary.of(file.path(), Channels.newInputStream(channel.position(0)));
         file.rename();

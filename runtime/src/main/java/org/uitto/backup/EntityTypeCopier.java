@@ -18,8 +18,8 @@ import org.uitto.platform.Platform;
 
 /**
  * Copies the groups of one entity type so that each slice is in exactly one of them. The groups are copied at different
- * instants, so the copy is valid only if no split has advanced meanwhile. A type that was split is copied completely or
- * not at all. Blocks its thread.
+ * instants, so the copy is valid only if no split has advanced meanwhile. A group that is unavailable is
+ * left out. Blocks its thread.
  */
 record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage<Layout>> layouts) {
     private static final Pattern ENTITY_GROUP = Pattern.compile("entities[0-9]*-(.{1,80})");
@@ -53,23 +53,21 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
         try {
             for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
                 Layout layout = stableLayout();
-                boolean isSplit = !layout.groups().isEmpty();
-                names = isSplit ? layout.groups() : names;
+                names = layout.groups().isEmpty() ? names : layout.groups();
                 Map<String, String> failed = copyEach(names, layout, copier);
                 // During a split, the new group may not have its first snapshot yet.
                 boolean mayRetry = !layout.phase().isEmpty() && attempt < MAX_ATTEMPTS;
                 if (layout.equals(layout()) && (failed.isEmpty() || !mayRetry)) {
-                    if (isSplit && !failed.isEmpty()) {
-                        throw new UnusableBackupException("Entity type " + type
-                                + " was split, so it can only be restored with all its groups. "
-                                + String.join(" ", failed.values()));
-                    }
+
                     return failed;
                 }
                 writer.truncateTo(start);
             }
             throw new UnusableBackupException("Entity type " + type + " was split while it was being copied, "
                     + MAX_ATTEMPTS + " times in a row. Run the backup again when the splits are done.");
+        } catch (CompletionException e) {
+            writer.truncateTo(start);
+            return copyWithoutLayout(names, copier, e);
         } catch (UnusableBackupException e) {
             writer.truncateTo(start);
             Map<String, String> failed = new TreeMap<>();
@@ -105,14 +103,20 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
         return layout;
     }
 
-    private Layout layout() throws UnusableBackupException {
-        try {
-            return platform.join(layouts.get());
-        } catch (CompletionException e) {
-            throw new UnusableBackupException(
-                    "The first group of entity type " + type + " did not report which groups the type has: "
-                            + e.getCause() + ". If a majority of its nodes is lost, see \"recover\".",
-                    e);
-        }
+    /** Copies all groups but the first, which is unavailable. No split can advance without it. */
+    private Map<String, String> copyWithoutLayout(List<String> names, GroupCopier copier, CompletionException failure)
+            throws IOException {
+        String first = "entities-" + type;
+        Map<String, String> failed =
+                copyEach(names.stream().filter(name -> !name.equals(first)).toList(), Layout.UNSPLIT, copier);
+        failed.put(
+                first,
+                "The first group of entity type " + type + " did not report which groups the type has: "
+                        + failure.getCause() + ". If a majority of its nodes is lost, see \"recover\".");
+        return failed;
+    }
+
+    private Layout layout() {
+        return platform.join(layouts.get());
     }
 }

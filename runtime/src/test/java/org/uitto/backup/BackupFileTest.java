@@ -68,7 +68,7 @@ class BackupFileTest {
                 writer.record(BackupFormat.CHUNK, STATE);
             }
             writer.endGroup(LATER.last());
-            writer.finish();
+            writer.finish(List.of());
         }
         return file;
     }
@@ -126,7 +126,7 @@ class BackupFileTest {
                 BackupWriter.create(file, new BackupLabel(1, "test", Instant.EPOCH, Optional.empty()))) {
             writer.record(BackupFormat.GROUP, new byte[] {0, 1, (byte) 0xff});
 
-            assertThrows(UnusableBackupException.class, writer::finish);
+            assertThrows(UnusableBackupException.class, () -> writer.finish(List.of()));
         }
     }
 
@@ -179,7 +179,7 @@ class BackupFileTest {
                     new GroupSectionHeader(new GroupId("one"), new NodeId("a"), LATER.last(), MEMBERS).toBytes());
             writer.record(BackupFormat.ENTRIES, BackupLayout.ofBatches(List.of(next)));
             writer.endGroup(next.last());
-            writer.finish();
+            writer.finish(List.of());
         }
 
         assertEquals(List.of(first, later), BackupChain.endingWith(later).files());
@@ -220,7 +220,7 @@ class BackupFileTest {
             Assumptions.assumeTrue(Files.readString(Path.of("/proc/locks")).contains(inode), "locks are not listed");
 
             assertThrows(UnusableBackupException.class, () -> fullBackup("backup"));
-            writer.finish();
+            writer.finish(List.of());
 
             assertTrue(Files.readString(Path.of("/proc/locks")).contains(inode));
         }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -76,11 +78,32 @@ class EntityTypeCopierTest {
     }
 
     @Test
-    void aSplitTypeIsLeftOutIfOneGroupIsUnavailable() throws IOException {
+    void anUnavailableGroupOfASplitTypeLeavesAPartialBackup() throws IOException {
         assertEquals(
-                Set.of(FIRST, SECOND),
+                Set.of(SECOND),
                 copy(query -> split(""), Set.of(SECOND), FIRST, SECOND).keySet());
-        assertEquals(0, groupsInFile);
+        assertEquals(1, groupsInFile);
+    }
+
+    @Test
+    void theOtherGroupsAreCopiedIfTheFirstIsLost() throws IOException {
+        IntFunction<Layout> lost = query -> {
+            throw new CompletionException(new TimeoutException());
+        };
+
+        assertEquals(Set.of(FIRST), copy(lost, Set.of(FIRST), FIRST, SECOND).keySet());
+        assertEquals(List.of(SECOND), copies);
+    }
+
+    @Test
+    void aPartialBackupNamesItsMissingGroups() throws IOException {
+        Path file = folder.resolve("partial");
+        try (BackupWriter writer =
+                BackupWriter.create(file, new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty()))) {
+            writer.finish(List.of(FIRST, SECOND));
+        }
+
+        assertEquals(List.of(FIRST, SECOND), BackupSummary.of(file).missing());
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,15 @@ final class BackupText {
 
     static String written(Path file, BackupReport report) {
         int count = report.contents().groups().size();
-        return file + ": " + count + (count == 1 ? " group, " : " groups, ") + size(report.lengthBytes()) + ".";
+        return file + ": " + count + (count == 1 ? " group, " : " groups, ") + size(report.lengthBytes()) + "."
+                + partial(report.contents()).map(text -> " " + text).orElse("");
+    }
+
+    /** Returns a warning if groups are missing from the backup. */
+    static Optional<String> partial(BackupSummary summary) {
+        return summary.missing().isEmpty()
+                ? Optional.empty()
+                : Optional.of("The backup is partial: it lacks " + summary.missing() + ".");
     }
 
     /** Prints the contents of a backup and of its base backups. */
@@ -43,6 +52,7 @@ final class BackupText {
                                 .orElse("snapshot " + size(group.snapshotBytes()) + ", then ")
                         + group.entryCount() + " entries (" + size(group.entryBytes()) + ").");
             }
+            partial(summary).ifPresent(text -> out.println("  " + text));
         }
         printOmittedGroups(out, backup);
     }
@@ -63,10 +73,11 @@ final class BackupText {
         return restored;
     }
 
-    /** Returns the groups that are only in earlier files. */
+    /** Returns the groups that are only in earlier files, or could not be copied. */
     static Set<String> omitted(BackupChain backup) {
         Set<String> omitted = new TreeSet<>();
         backup.summaries().forEach(summary -> summary.groups().forEach(group -> omitted.add(group.name())));
+        backup.summaries().forEach(summary -> omitted.addAll(summary.missing()));
         omitted.removeAll(restored(backup));
         return omitted;
     }

@@ -130,6 +130,9 @@ public final class RestoreCommand implements Callable<Integer> {
                     .filter(member -> !member.equals(restored.node()))
                     .sorted()
                     .toList();
+            BackupText.partial(backup.summaries().get(backup.summaries().size() - 1))
+                    .ifPresent(text ->
+                            spec.commandLine().getErr().println("Warning: " + text + " See docs/operate/backup.md."));
             int count = restored.actors().size();
             PrintWriter out = spec.commandLine().getOut();
             format.printJson(out, () -> BackupJson.restored(restored, others));

@@ -58,6 +58,7 @@ public final class Operations {
     private final ProtocolEventPublisher tap;
     private final AdminClient adminClient;
     private final LeaderSearch search;
+    private final DurableMessages messages;
     private final AtomicLong watches = new AtomicLong();
     private final BackupClusterClient backupAdapter;
     private final SplitChecks splitChecks;
@@ -69,6 +70,7 @@ public final class Operations {
             ProtocolEventPublisher tap,
             AdminClient adminClient,
             LeaderSearch search,
+            DurableMessages messages,
             BackupClusterClient backupAdapter) {
         this.system = system;
         this.settings = settings;
@@ -76,8 +78,14 @@ public final class Operations {
         this.tap = tap;
         this.adminClient = adminClient;
         this.search = search;
+        this.messages = messages;
         this.backupAdapter = backupAdapter;
         this.splitChecks = new SplitChecks(new RemoteSplitGroups(system, adminClient, search, hosting.running()));
+    }
+
+    /** Returns the API that lists, retries and discards durable messages. */
+    public DurableMessages messages() {
+        return messages;
     }
 
     /** Returns the API for online backups of replicated actors. */

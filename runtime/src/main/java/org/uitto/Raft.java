@@ -64,7 +64,7 @@ public final class Raft implements Extension {
         ProtocolEventPublisher tap =
                 new ProtocolEventPublisher(changed -> system.eventStream().tell(new EventStream.Publish<>(changed)));
         this.proxies = new Proxies(environment, adminClient);
-        this.hosting = new LocalReplicaRunner(environment, adminClient, proxies::contactsOf, tap);
+        this.hosting = new LocalReplicaRunner(environment, adminClient, proxies, tap);
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
         this.operations = new Operations(
                 system,
@@ -73,6 +73,7 @@ public final class Raft implements Extension {
                 tap,
                 adminClient,
                 new LeaderSearch(adminClient, proxies::contactsOf),
+                new DurableMessages(system, this::proxy),
                 new BackupClusterClient(environment, hosting, adminClient, proxies::contactsOf));
     }
 

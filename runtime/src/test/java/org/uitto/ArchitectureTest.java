@@ -39,6 +39,7 @@ import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.memory.HeapMonitor;
+import org.uitto.replicated.internal.messaging.MessageTable;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
@@ -246,6 +247,7 @@ class ArchitectureTest {
                     .and(not(resideInAPackage("org.uitto.replicated.internal.machine")))
                     .and(not(belongToAnyOf(
                             NestedBehaviorAdapter.class,
+                            MessageTable.class,
                             PostCommitSideEffect.class,
                             EventPageSource.class,
                             EventReader.class,

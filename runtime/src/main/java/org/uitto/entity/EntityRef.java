@@ -22,6 +22,7 @@ import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.EntityType;
 import org.uitto.replicated.Immutable;
 
 /**
@@ -31,7 +32,7 @@ import org.uitto.replicated.Immutable;
  * @param <Command> the entity's command type
  */
 @Immutable
-public final class EntityRef<Command> implements InternalRecipientRef<Command> {
+public final class EntityRef<Command> implements InternalRecipientRef<Command>, EntityType.Ref<Command> {
     private final EntityTypeKey<Command> typeKey;
     private final String entityId;
     private final transient ActorSystem<?> system;
@@ -67,11 +68,13 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command> {
     }
 
     /** The Scala name of {@link #getEntityId}. */
+    @Override
     public String entityId() {
         return entityId;
     }
 
     /** The Scala name of {@link #getTypeKey}. */
+    @Override
     public EntityTypeKey<Command> typeKey() {
         return typeKey;
     }

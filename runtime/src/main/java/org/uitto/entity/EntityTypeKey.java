@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import java.util.regex.Pattern;
+import org.uitto.replicated.EntityType;
 
 /**
  * Identifies an entity type.
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
  * @param <Command> the command type of the entities
  */
 @SuppressWarnings("UnusedTypeParameter") // It makes references to these entities type-safe.
-public record EntityTypeKey<Command>(String name) {
+public record EntityTypeKey<Command>(String name) implements EntityType<Command> {
     /** The number of slices of an entity type, the same as in Pekko Persistence. */
     public static final int SLICES = 1024;
 
@@ -41,6 +42,7 @@ public record EntityTypeKey<Command>(String name) {
      * Returns the name of the group that hosts this entity type, as used by {@code Raft} and the command-line tool. If
      * there are several, it is the first of {@link ClusterSharding#groups}.
      */
+    @Override
     public String group() {
         return "entities-" + name;
     }
@@ -49,6 +51,7 @@ public record EntityTypeKey<Command>(String name) {
      * Returns the slice of an entity, from 0 to 1,023. It never changes, and equals Pekko's slice for the entity's
      * persistence id.
      */
+    @Override
     public int sliceOf(String entityId) {
         int hash = 31 * name.hashCode() + '|';
         for (int i = 0; i < entityId.length(); i++) {

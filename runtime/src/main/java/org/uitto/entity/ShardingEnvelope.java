@@ -3,6 +3,7 @@ package org.uitto.entity;
 import java.util.Objects;
 import java.util.Optional;
 import org.uitto.replicated.Envelope;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /**
  * A command addressed to an entity.
@@ -11,7 +12,7 @@ import org.uitto.replicated.Envelope;
  * @param <Command> the entity's command type
  */
 public record ShardingEnvelope<Command>(String entityId, Command message) implements EntityCommand<Command>, Envelope {
-    private static final int MAX_ID_LENGTH = 1_000;
+    private static final int MAX_ID_LENGTH = PostCommitSideEffect.Send.MAX_ID_LENGTH;
 
     /** Throws an {@link IllegalArgumentException} if the id is empty or too long. */
     public ShardingEnvelope {

@@ -5,8 +5,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
 
 /**
  * The result of a command handler: events to replicate, and side effects that run once these events and everything the
@@ -65,6 +68,38 @@ public class Effect<Event, State> {
      */
     public <R> Effect<Event, State> thenReply(ActorRef<? super R> replyTo, Function<State, R> message) {
         return then(new PostCommitSideEffect.Reply<>(replyTo.unsafeUpcast(), message::apply));
+    }
+
+    /**
+     * Sends a durable message. Unlike a side effect, it is committed with the events, and takes effect exactly once, in order for each
+     * sender and receiver. Needs protocol version 4. If the outbox is full, the command fails with {@link ReplicationException.OutboxFull}.
+     *
+     * @param receiver an {@code EntityRef}, or a reference from {@code Raft.start} or {@code Raft.ref}
+     * @param message a serializable command of the receiver
+     * @throws IllegalArgumentException for any other reference
+     */
+    public <M> Effect<Event, State> thenSend(RecipientRef<M> receiver, M message) {
+        return receiver instanceof EntityType.Ref<?> entity
+                ? sendTo(entity.typeKey(), entity.entityId(), message)
+                : then(new Send<>(Send.groupOf(receiver), "", 0, message));
+    }
+
+    /** Like {@link #thenSend(RecipientRef, Object)}, to the entity with this {@code EntityTypeKey} and id. */
+    public <M> Effect<Event, State> thenSend(EntityType<M> type, String entityId, M message) {
+        return sendTo(type, entityId, message);
+    }
+
+    /** Like {@link #thenSend(RecipientRef, Object)}, to the single replicated actor with this command type and name. */
+    public <M> Effect<Event, State> thenSend(Class<M> commands, String name, M message) {
+        return then(new Send<>(new GroupId(name).value(), "", 0, message));
+    }
+
+    private Effect<Event, State> sendTo(EntityType<?> type, String entityId, Object message) {
+        if (entityId.isEmpty() || entityId.length() > Send.MAX_ID_LENGTH) {
+            throw new IllegalArgumentException("The entity id of thenSend must have 1 to " + Send.MAX_ID_LENGTH
+                    + " characters, not " + entityId.length());
+        }
+        return then(new Send<>(type.group(), entityId, type.sliceOf(entityId), message));
     }
 
     /** Documents that the command deliberately has no reply. Has no other effect. */

@@ -3,6 +3,7 @@ package org.uitto.replicated;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.RecipientRef;
 
 /** An effect without a reply so far. Adding one gives a {@link ReplyEffect}. Immutable. */
 public final class EffectBuilder<Event, State> extends Effect<Event, State> {
@@ -38,5 +39,20 @@ public final class EffectBuilder<Event, State> extends Effect<Event, State> {
     @Override
     public EffectBuilder<Event, State> thenUnstashAll() {
         return new EffectBuilder<>(super.thenUnstashAll());
+    }
+
+    @Override
+    public <M> EffectBuilder<Event, State> thenSend(RecipientRef<M> receiver, M message) {
+        return new EffectBuilder<>(super.thenSend(receiver, message));
+    }
+
+    @Override
+    public <M> EffectBuilder<Event, State> thenSend(EntityType<M> type, String entityId, M message) {
+        return new EffectBuilder<>(super.thenSend(type, entityId, message));
+    }
+
+    @Override
+    public <M> EffectBuilder<Event, State> thenSend(Class<M> commands, String name, M message) {
+        return new EffectBuilder<>(super.thenSend(commands, name, message));
     }
 }

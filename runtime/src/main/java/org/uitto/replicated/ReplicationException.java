@@ -131,4 +131,21 @@ public abstract sealed class ReplicationException extends RuntimeException {
             super(message);
         }
     }
+
+    /**
+     * The command would have sent a durable message, and its group has too many undelivered ones. It had no effect. Commands that send
+     * nothing still work.
+     */
+    public static final class OutboxFull extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        /**
+         * Creates the exception.
+         *
+         * @param message the group, its backlog and the limits
+         */
+        public OutboxFull(String message) {
+            super(message);
+        }
+    }
 }

@@ -72,11 +72,16 @@ final class CommandHandlingSpan implements Handling {
             recordPhase("uitto.replicate", appended, committed);
             recordPhase("uitto.apply", committed, OptionalLong.of(endNanos));
             if (span.getSpanContext().isSampled()) {
-                String context = TraceContextCarrier.write(Context.root().with(span));
-                onCommitted.accept(new TracedEntry(place.group(), place.term(), index, context));
+
+                onCommitted.accept(new TracedEntry(place.group(), place.term(), index, context()));
             }
         }
         span.end(offsetNanos + endNanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public String context() {
+        return TraceContextCarrier.write(Context.root().with(span));
     }
 
     /** Creates the span of one phase, unless one of its timestamps has already been evicted. */

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -22,7 +21,6 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.role.internal.RoleObserver;
 
 /**
@@ -50,22 +48,18 @@ public final class LocalReplicaRunner {
     /**
      * Creates an instance without replicas.
      *
-     * @param contactsOf the known candidate addresses of a group's replicas
+     * @param proxies this node's access to all groups
      * @param listener receives the protocol events of the replicas
      */
-    public LocalReplicaRunner(
-            NodeEnvironment environment,
-            AdminClient admin,
-            Function<GroupId, KnownAddresses> contactsOf,
-            Listener listener) {
+    public LocalReplicaRunner(NodeEnvironment environment, AdminClient admin, Proxies proxies, Listener listener) {
         this.environment = environment;
         this.system = environment.system();
         this.hosted = new HostedGroups(environment, this::onReplicaTerminated, this::onClientWaiting);
         this.supervisor = new ReplicaSupervisor(environment, hosted, this::start);
-        this.events = new EventSources(environment, hosted, contactsOf);
+        this.events = new EventSources(environment, hosted, proxies::contactsOf);
         Optional<NodeId> node = environment.settings().node();
-        this.factory = node.map(
-                self -> new ReplicaFactory(environment, admin, hosted, supervisor, events, contactsOf, listener));
+        this.factory =
+                node.map(self -> new ReplicaFactory(environment, admin, hosted, supervisor, events, proxies, listener));
         this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
     }
 

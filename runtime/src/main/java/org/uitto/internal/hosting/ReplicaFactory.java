@@ -8,7 +8,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import org.apache.pekko.actor.ActorPath;
@@ -40,7 +39,6 @@ import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.replica.Replica;
 import org.uitto.replicated.internal.replica.ReplicaSetup;
 import org.uitto.role.internal.AgreedProtocolVersion;
@@ -61,7 +59,7 @@ final class ReplicaFactory {
     private final ReplicaSupervisor supervisor;
     private final EventSources events;
     private final GroupBootstrap bootstraps;
-    private final Function<GroupId, KnownAddresses> contactsOf;
+    private final Proxies proxies;
     private final LocalReplicaRunner.Listener listener;
     private final ActorRef<NodeHub.Message> hub;
     private final ActorRef<StartPermitter.Message> startPermitter;
@@ -77,7 +75,7 @@ final class ReplicaFactory {
             HostedGroups hosted,
             ReplicaSupervisor supervisor,
             EventSources events,
-            Function<GroupId, KnownAddresses> contactsOf,
+            Proxies proxies,
             LocalReplicaRunner.Listener listener) {
         this.environment = environment;
         this.system = environment.system();
@@ -87,7 +85,7 @@ final class ReplicaFactory {
         this.supervisor = supervisor;
         this.events = events;
         this.bootstraps = new GroupBootstrap(environment, admin);
-        this.contactsOf = contactsOf;
+        this.proxies = proxies;
         this.listener = listener;
         this.hub =
                 environment.watcher().add(environment.spawn(newHub(environment), Members.HUB, remotingProps(system)));
@@ -179,7 +177,7 @@ final class ReplicaFactory {
     /** Returns the member addresses or, on a node that has not joined yet, its own contact points. */
     private List<String> memberAddresses(GroupId group, GroupContacts contacts) {
         List<String> members = contacts.all();
-        return members.isEmpty() ? contactsOf.apply(group).all() : members;
+        return members.isEmpty() ? proxies.contactsOf(group).all() : members;
     }
 
     /**
@@ -187,7 +185,7 @@ final class ReplicaFactory {
      * incarnation.
      */
     private BiConsumer<String, ReplicaInput> toReplicasOf(GroupId group) {
-        RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf.apply(group), Optional.empty());
+        RemoteReplicas replicas = new RemoteReplicas(environment, group, proxies.contactsOf(group), Optional.empty());
         return (contact, message) -> ReplicaAddress.parse(contact)
                 .filter(ReplicaAddress::isExact)
                 .ifPresent(address -> replicas.at(contact).tell(message));
@@ -235,7 +233,8 @@ final class ReplicaFactory {
                     events.retention(group, contacts::all),
                     version,
                     () -> contacts.isLeftOut(self),
-                    removal::isStateless);
+                    removal::isStateless,
+                    proxies::of);
             return instrumentation
                     .replica()
                     .apply(Replica.create(

@@ -3,6 +3,8 @@ package org.uitto.replicated.state;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.uitto.replicated.EntityType;
 
 /** An effect without a reply so far. Adding one gives a {@link ReplyEffect}. Immutable. */
 public final class EffectBuilder<State> extends Effect<State> {
@@ -38,5 +40,20 @@ public final class EffectBuilder<State> extends Effect<State> {
     @Override
     public EffectBuilder<State> thenUnstashAll() {
         return new EffectBuilder<>(super.thenUnstashAll());
+    }
+
+    @Override
+    public <M> EffectBuilder<State> thenSend(RecipientRef<M> receiver, M message) {
+        return new EffectBuilder<>(super.thenSend(receiver, message));
+    }
+
+    @Override
+    public <M> EffectBuilder<State> thenSend(EntityType<M> type, String entityId, M message) {
+        return new EffectBuilder<>(super.thenSend(type, entityId, message));
+    }
+
+    @Override
+    public <M> EffectBuilder<State> thenSend(Class<M> commands, String name, M message) {
+        return new EffectBuilder<>(super.thenSend(commands, name, message));
     }
 }

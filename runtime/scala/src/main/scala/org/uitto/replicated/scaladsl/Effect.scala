@@ -1,7 +1,7 @@
 package org.uitto.replicated.scaladsl
 
-import org.apache.pekko.actor.typed.ActorRef
-import org.uitto.replicated.{EffectFactories, Effect => JavaEffect}
+import org.apache.pekko.actor.typed.{ActorRef, RecipientRef}
+import org.uitto.replicated.{EffectFactories, EntityType, Effect => JavaEffect}
 import scala.jdk.CollectionConverters._
 
 /** The result of a command handler; see [[org.uitto.replicated.Effect]] for the guarantees. Immutable. */
@@ -39,6 +39,18 @@ object Effect {
 final class EffectBuilder[+Event, State] private[scaladsl] (effect: JavaEffect[Any, State]) extends Effect[Event, State](effect) {
   def thenRun(callback: State => Unit): EffectBuilder[Event, State] =
     new EffectBuilder(asJava.thenRun[State]((state: State) => callback(state)))
+
+  /** Sends a durable message to an entity or a replicated actor, which is committed with the events and takes effect exactly once. */
+  def thenSend[M](receiver: RecipientRef[M], message: M): EffectBuilder[Event, State] =
+    new EffectBuilder(asJava.thenSend[M](receiver, message))
+
+  /** Sends a durable message to the entity with this type key and id. */
+  def thenSend[M](typeKey: EntityType[M], entityId: String, message: M): EffectBuilder[Event, State] =
+    new EffectBuilder(asJava.thenSend[M](typeKey, entityId, message))
+
+  /** Sends a durable message to the single replicated actor with this command type and name. */
+  def thenSend[M](commands: Class[M], name: String, message: M): EffectBuilder[Event, State] =
+    new EffectBuilder(asJava.thenSend[M](commands, name, message))
 
   def thenStop(): EffectBuilder[Event, State] = new EffectBuilder(asJava.thenStop())
 

@@ -104,7 +104,7 @@ final class ActivationHandler<Command> {
                 ? null
                 : Objects.requireNonNullElseGet(unstashed, () -> stash(entities, activation, command, source, events));
         if (unstashed != null && stashed == null) {
-            events.addAll(removalOf(activation, unstashed));
+            events.addAll(removalOf(activation, unstashed, false));
         }
         List<PostCommitSideEffect<EntityTable>> steps = new ArrayList<>(Inside.steps(effect));
         steps.removeIf(ActivationHandler::concernsActivation);
@@ -182,8 +182,8 @@ final class ActivationHandler<Command> {
         return new StashedCommand(number, command);
     }
 
-    private static List<EntityEvent> removalOf(Activation<?> activation, StashedCommand stashed) {
-        return stashed.number() == 0 ? List.of() : List.of(new Unstashed(activation.id, stashed.number()));
+    private static List<EntityEvent> removalOf(Activation<?> activation, StashedCommand stashed, boolean isDropped) {
+        return stashed.number() == 0 ? List.of() : List.of(new Unstashed(activation.id, stashed.number(), isDropped));
     }
 
     /** Starts an entity, unless it is running. */
@@ -258,7 +258,7 @@ final class ActivationHandler<Command> {
         if (rejected != null) {
             activations.next(activation, Step.UNSTASH);
             return Barriers.add(
-                    definition.Effect().persist(removalOf(activation, rejected)),
+                    definition.Effect().persist(removalOf(activation, rejected, true)),
                     after -> activations.drop(activation, rejected, "it was rejected or unhandled"));
         } else if (next == null) {
             return none;
@@ -309,7 +309,7 @@ final class ActivationHandler<Command> {
     private Effect<EntityEvent, EntityTable> stop(EntityTable entities, Activation<Command> activation) {
         DurableMailbox mailbox = entities.mailboxOf(activation.id);
         List<EntityEvent> events = new ArrayList<>();
-        mailbox.commands().keySet().forEach(number -> events.add(new Unstashed(activation.id, number)));
+        mailbox.commands().keySet().forEach(number -> events.add(new Unstashed(activation.id, number, true)));
         if (activation.isPassivating && mailbox.isRemembered()) {
             events.add(new Remembered(activation.id, false));
         }

@@ -24,6 +24,8 @@ enum EntityEnvelopes implements EntityAddressing {
     public @Nullable String addresseeOf(Object command) {
         if (command instanceof ShardingEnvelope<?> envelope) {
             return envelope.entityId();
+        } else if (command instanceof Addressed addressed) {
+            return addressed.entityId();
         } else if (command instanceof ActivationCommand<?> own) {
             return own.entityId();
         } else if (command instanceof EntityCommand.Delete<?> delete) {

@@ -19,6 +19,7 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.machine.RowHost;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
@@ -82,6 +83,11 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
     public boolean inheritsState() {
         SliceRange range = setup.range();
         return range != null && range.number() >= range.groups();
+    }
+
+    @Override
+    public RowHost rowHost() {
+        return new EntityRowHost(key, setup.groups());
     }
 
     /** Creates a behavior that only applies events. Thread-safe. */

@@ -15,6 +15,7 @@ import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.messaging.MessageTable;
 
 /** Handles the commands and events of splits in one group. */
 public final class SplitHandler {
@@ -109,7 +110,9 @@ public final class SplitHandler {
         }
         EntityTable handover = entities.splitState().handover();
         boolean isHeld = handover != null
-                && (handover.find(slice, id) != null || !handover.mailboxOf(id).isEmpty());
+                && (handover.find(slice, id) != null
+                        || !handover.mailboxOf(id).isEmpty()
+                        || MessageTable.hasMessages(handover.rows()));
         return effects.persist(isHeld ? new EntityEvent.HandoverErased(id) : new EntityEvent.Erased(id))
                 .thenReply(erase.replyTo(), after -> true);
     }
@@ -129,9 +132,11 @@ public final class SplitHandler {
                     new SplitState(entities.layout().with(updated.split()).splits(), state.handover()));
         } else if (event instanceof SlicesMoved cut) {
             SliceRange range = entities.rangeOrAll();
-            EntityTable handover =
-                    entities.only(key, new SliceRange(cut.group(), range.groups(), cut.firstSlice(), cut.endSlice()));
-            return entities.only(key, range.endingAt(cut.firstSlice()))
+            SliceRange moved = new SliceRange(cut.group(), range.groups(), cut.firstSlice(), cut.endSlice());
+            EntityTable divided =
+                    entities.withRows(MessageTable.handOver(entities.rows(), range.slices(), moved.slices()));
+            EntityTable handover = divided.only(key, moved);
+            return divided.only(key, range.endingAt(cut.firstSlice()))
                     .withSplitState(new SplitState(state.splits(), handover));
         }
         return entities.withSplitState(new SplitState(state.splits(), null));

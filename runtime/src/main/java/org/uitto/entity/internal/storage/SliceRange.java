@@ -4,6 +4,7 @@ import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.machine.RowHost;
 
 /**
  * The contiguous slices that one group of an entity type hosts.
@@ -37,6 +38,10 @@ public record SliceRange(int number, int groups, int firstSlice, int endSlice) {
 
     public boolean contains(int slice) {
         return slice >= firstSlice() && slice < endSlice();
+    }
+
+    public RowHost.Slices slices() {
+        return new RowHost.Slices(firstSlice, endSlice);
     }
 
     public String groupOf(EntityTypeKey<?> key) {

@@ -13,6 +13,7 @@ import org.uitto.log.EntryKind;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
+import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.session.CommandEntry;
 
 /**
@@ -54,6 +55,7 @@ final class EventPageCodec {
     /** Builds one page. The schemas are written once per term, however many batches the term has. */
     private static final class PageBuilder {
         private static final int MAX_HEADER_BYTES = 3 * 9;
+        private static final String ROWS_MANIFEST = Integer.toString(RowsChanged.KRYO_ID);
 
         private final long firstIndex;
         private final ValueCodec codec;
@@ -90,7 +92,8 @@ final class EventPageCodec {
                 entry.setBuffer(array, offset, length);
                 CommandEntry command = CommandEntry.read(entry);
                 int begin = entry.position();
-                int eventBytes = offset + length - begin;
+                int eventBytes = endOfOwnEvents() - begin;
+                entry.setBuffer(array, begin, eventBytes);
                 if (!hasLoggedSchemas) {
                     schemas = schemas.and(codec.localSchemas(entry));
                 }
@@ -102,6 +105,19 @@ final class EventPageCodec {
             if (!isFull) {
                 index++;
             }
+        }
+
+        /** Returns where the row changes of the entry start. They hold the data of other entities, which an erasure would not find here. */
+        private int endOfOwnEvents() {
+            while (!entry.end()) {
+                int start = entry.position();
+                boolean isKryo = entry.readInt() == codec.kryoIdentifier();
+                if (ROWS_MANIFEST.equals(entry.readString()) && isKryo) {
+                    return start;
+                }
+                entry.skip(entry.readInt());
+            }
+            return entry.position();
         }
 
         private void write(long commandIndex, long commandMillis, byte[] array, int begin, int eventBytes) {

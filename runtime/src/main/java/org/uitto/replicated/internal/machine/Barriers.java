@@ -17,12 +17,27 @@ public final class Barriers {
     @SuppressWarnings("ReferenceEquality") // Comparing the references would register the path of an ask.
     public static boolean actsAfterCommit(Effect<?, ?> effect, Object command) {
         List<? extends PostCommitSideEffect<?>> steps = Inside.steps(effect);
+        if (sends(effect)) {
+            steps = steps.stream()
+                    .filter(step -> !(step instanceof PostCommitSideEffect.Send))
+                    .toList();
+        }
         if (steps.size() != 1) {
             return !steps.isEmpty();
         }
         return steps.get(0) instanceof PostCommitSideEffect.Reply<?> reply
                 ? reply.replyTo() != ReplyTargets.of(command).orElse(null)
                 : !(steps.get(0) instanceof PostCommitSideEffect.Unhandled);
+    }
+
+    /** Returns whether {@code effect} has a durable message, which is committed like an event. */
+    public static boolean sends(Effect<?, ?> effect) {
+        for (PostCommitSideEffect<?> step : Inside.steps(effect)) {
+            if (step instanceof PostCommitSideEffect.Send) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns {@code effect} with a barrier at its end. */

@@ -42,6 +42,14 @@ public interface EntityAddressing {
         return Optional.empty();
     }
 
+    /** A command of the replica itself that waits in an entity's mailbox. */
+    interface Addressed {
+        /** Returns the id of the entity; empty for a command that waits for none. */
+        default String entityId() {
+            return "";
+        }
+    }
+
     /** The impact of an event on the data of erased entities. */
     enum Impact {
         NONE,

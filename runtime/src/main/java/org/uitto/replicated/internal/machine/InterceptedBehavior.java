@@ -61,6 +61,11 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
     }
 
     @Override
+    public RowHost rowHost() {
+        return StateMachineDefinition.of(behavior).rowHost();
+    }
+
+    @Override
     protected State emptyState() {
         return Inside.emptyState(behavior);
     }

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.machine;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.ActorRefFactory;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
  * The mailboxes of the entities on a leader, for one term. A command waits in its entity's mailbox while an earlier effect with
@@ -29,4 +30,10 @@ public interface Mailboxes<Command> extends Executor {
 
     /** Returns the factory for actors that stop with the replica. */
     ActorRefFactory actors();
+
+    /** Returns the trace of the command that is being handled. */
+    Handling trace();
+
+    /** Traces the command that is being handled, which is from {@link #add}. */
+    void setTrace(Handling trace);
 }

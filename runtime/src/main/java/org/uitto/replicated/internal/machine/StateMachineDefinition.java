@@ -27,4 +27,8 @@ public interface StateMachineDefinition<Command, Event, State> {
     default boolean inheritsState() {
         return false;
     }
+
+    default RowHost rowHost() {
+        return RowHost.ACTOR;
+    }
 }

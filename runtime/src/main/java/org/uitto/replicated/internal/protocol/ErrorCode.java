@@ -14,7 +14,9 @@ public enum ErrorCode {
     /** A split has moved the entity to another group. */
     SLICES_MOVED(2),
     /** A member of the group has reached its memory limit. */
-    MEMORY_LIMIT(3);
+    MEMORY_LIMIT(3),
+    /** The group has too many undelivered durable messages. */
+    OUTBOX_FULL(4);
 
     private static final int TAG = 1;
 

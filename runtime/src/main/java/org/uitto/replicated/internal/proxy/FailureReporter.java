@@ -32,6 +32,7 @@ final class FailureReporter {
     static ReplicationException rejection(Failed failed) {
         return switch (failed.code()) {
             case SLICES_MOVED -> new ReplicationException.SlicesMoved(failed.message());
+            case OUTBOX_FULL -> new ReplicationException.OutboxFull(failed.message());
             case MEMORY_LIMIT -> new ReplicationException.MemoryLimitReached(failed.message());
             case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
         };

@@ -14,6 +14,7 @@ import org.apache.pekko.dispatch.ProducesMessageQueue;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
@@ -31,7 +32,7 @@ import scala.Option;
  */
 public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
     /** The prefix of a proxy's actor name. The group name follows. */
-    public static final String PROXY = "uitto-proxy-";
+    public static final String PROXY = PostCommitSideEffect.Send.PROXY;
 
     /** The configuration path of this mailbox. */
     public static final String CONFIG = "uitto.proxy.mailbox";

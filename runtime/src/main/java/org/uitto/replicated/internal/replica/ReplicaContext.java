@@ -21,6 +21,7 @@ import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
+import org.uitto.replicated.internal.messaging.MessagingStateMachine;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -82,14 +83,17 @@ final class ReplicaContext<Command, Event, State> {
 
         this.memory = new GroupMemoryLimit(
                 self, actor, scheduler, this::leaderContact, peers.network(), setup.version()::get);
-        this.machine = definition.create(new StateMachineContext(
-                system,
-                setup.clock(),
-                setup.version()::get,
-                memory::isReached,
-                this::isStateTrusted,
-                this::isDisputed,
-                null));
+        this.machine = MessagingStateMachine.create(
+                definition,
+                new StateMachineContext(
+                        system,
+                        setup.clock(),
+                        setup.version()::get,
+                        memory::isReached,
+                        this::isStateTrusted,
+                        this::isDisputed,
+                        null),
+                new MessagingStateMachine.Setup(peers.group(), self, setup.proxies()));
         this.codec = new ValueCodec(system);
         this.applied = new CommittedState<>(machine, codec, this::logOmission);
         applied.checkRoomWith(memory::requireRoom);

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
@@ -31,6 +32,7 @@ import org.uitto.role.internal.StateMachineNotification;
  * @param version the protocol version that the group has agreed on; must observe {@code raft}
  * @param isNonMember whether this node is not, or no longer, a member, so that its state is stale
  * @param isStateless whether the replica loads no state, because this node was not a member when it started
+ * @param proxies returns this node's proxy for any group
  */
 public record ReplicaSetup(
         NodeId self,
@@ -44,4 +46,5 @@ public record ReplicaSetup(
         EventRetention retention,
         AgreedProtocolVersion version,
         BooleanSupplier isNonMember,
-        BooleanSupplier isStateless) {}
+        BooleanSupplier isStateless,
+        Function<GroupId, ActorRef<Object>> proxies) {}

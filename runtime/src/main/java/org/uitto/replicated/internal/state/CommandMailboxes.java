@@ -23,6 +23,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.LeaderSession;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
  * The commands that wait for their entities. An entity has a mailbox only while it is held or has commands. The id null stands for a single
@@ -59,6 +60,7 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
     /** The commands of each session that has some here, by number. */
     private final Map<LeaderSession, Map<Long, QueuedCommand<Command>>> bySession = new LinkedHashMap<>();
 
+    private @Nullable QueuedCommand<Command> current;
     private int sessionCommandCount;
     private long nextInternalNumber = 1;
 
@@ -87,6 +89,22 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
     @Override
     public void addFirst(Command command) {
         enqueue(internal(command), true);
+    }
+
+    void onHandling(QueuedCommand<Command> queued) {
+        current = queued;
+    }
+
+    @Override
+    public Handling trace() {
+        return Objects.requireNonNull(current).origin.handling();
+    }
+
+    @Override
+    public void setTrace(Handling trace) {
+        CommandOrigin origin = Objects.requireNonNull(current).origin;
+        current.origin = new CommandOrigin(
+                origin.proxy(), origin.header(), origin.number(), origin.replyTo(), origin.isLocal(), trace);
     }
 
     private QueuedCommand<Command> internal(Command command) {

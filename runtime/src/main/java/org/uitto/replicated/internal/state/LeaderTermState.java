@@ -23,6 +23,7 @@ import org.uitto.log.EntryKind;
 import org.uitto.log.Payloads;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
@@ -401,6 +402,7 @@ public final class LeaderTermState<Command, Event, State> {
             mailboxes.addFirst(prerequisite);
             return true;
         }
+        mailboxes.onHandling(queued);
         Rejection rejection;
         long startMillis = slowHandlers.nowMillis();
         try {
@@ -419,6 +421,8 @@ public final class LeaderTermState<Command, Event, State> {
             return true;
         } catch (SlicesMovedException e) {
             rejection = e.rejection();
+        } catch (ReplicationException.OutboxFull e) {
+            rejection = new Rejection(ErrorCode.OUTBOX_FULL, String.valueOf(e.getMessage()));
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             rejections.logRejection(command, "cannot be replicated", e);
             rejection = Rejection.of(String.valueOf(e.getMessage()));
@@ -444,7 +448,9 @@ public final class LeaderTermState<Command, Event, State> {
 
     private void reject(QueuedCommand<Command> queued, Rejection reason) {
         if (queued.session == null) {
-            machine.lifecycle().onRejected(queued.command, reason.message(), reason.code() == ErrorCode.MEMORY_LIMIT);
+            boolean isTemporary = reason.code() == ErrorCode.MEMORY_LIMIT || reason.code() == ErrorCode.OUTBOX_FULL;
+            queued.origin.handling().ended("rejected");
+            machine.lifecycle().onRejected(queued.command, reason.message(), isTemporary);
         } else {
             reject(queued.session, queued.origin, queued.entityId, reason);
         }

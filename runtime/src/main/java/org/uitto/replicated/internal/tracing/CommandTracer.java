@@ -58,6 +58,11 @@ public interface CommandTracer {
         /** Records nothing. */
         Handling NONE = new Handling() {};
 
+        /** Returns the trace context for the durable messages that the command sends; may be empty. */
+        default String context() {
+            return "";
+        }
+
         /** Called when the command's events are committed and applied, as the entry at {@code index}. */
         default void committed(long index) {}
 

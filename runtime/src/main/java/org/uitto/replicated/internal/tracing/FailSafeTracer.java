@@ -96,6 +96,11 @@ final class FailSafeTracer implements CommandTracer {
         }
 
         @Override
+        public String context() {
+            return orElse("", handling::context);
+        }
+
+        @Override
         public void committed(long index) {
             attempt(() -> handling.committed(index));
         }

@@ -115,7 +115,8 @@ public final class ReplicaHarness implements AutoCloseable {
                 EventRetention.OFF,
                 new AgreedProtocolVersion(() -> {}),
                 () -> false,
-                () -> false);
+                () -> false,
+                group -> kit.system().ignoreRef());
         this.replica = kit.spawn(Replica.create(parts, new Words(signals)));
         this.notices = given.get(60, TimeUnit.SECONDS);
         SessionEntry opening = new SessionEntry(TIME_MILLIS, 60_000, 10);

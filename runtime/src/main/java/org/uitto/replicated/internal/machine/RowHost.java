@@ -1,0 +1,78 @@
+package org.uitto.replicated.internal.machine;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.uitto.store.internal.rows.Rows;
+
+/** Access to the rows of a state machine, and to what durable messages need besides. The defaults are those of a single actor. */
+public interface RowHost {
+    RowHost ACTOR = new RowHost() {};
+
+    /** The slices from {@code first} up to, but not including, {@code end}. */
+    record Slices(int first, int end) {
+        public static final Slices ALL = new Slices(0, 1024);
+
+        public boolean contains(int slice) {
+            return slice >= first && slice < end;
+        }
+    }
+
+    /** A group and its slices. */
+    record Route(String group, Slices slices) {}
+
+    /** Receives the events that concern the messages of an entity. */
+    interface Listener {
+        void onStashed(String entityId, long stashNumber);
+
+        /** @param isDropped whether the command left the stash without having been handled */
+        void onUnstashed(String entityId, long stashNumber, boolean isDropped);
+
+        /** The entity's stash was dropped with it. */
+        void onDeleted(String entityId);
+    }
+
+    default Rows rowsOf(Object state) {
+        return state instanceof ActorWithRows wrapped ? wrapped.rows() : Rows.EMPTY;
+    }
+
+    default Object withRows(Object state, Rows rows) {
+        return new ActorWithRows(ActorWithRows.unwrap(state), rows);
+    }
+
+    /** Returns the name under which {@code group} sends and receives: for entities, that of their type's first group. */
+    default String nameOf(String group) {
+        return group;
+    }
+
+    /** Returns the slices of the group; empty while its type is about to be spread over several groups. */
+    default Optional<Slices> slicesOf(Object state) {
+        return Optional.of(Slices.ALL);
+    }
+
+    /** Returns all groups of the type, if {@code group} is its first; empty if they are not determined yet. */
+    default List<Route> routesOf(Object state, String group) {
+        return List.of(new Route(group, Slices.ALL));
+    }
+
+    default int sliceOf(String entityId) {
+        return 0;
+    }
+
+    /** Returns the command that passes {@code message} to its receiver. */
+    default Object commandFor(String entityId, Object message) {
+        return message;
+    }
+
+    /** Returns whether an entity has caused {@code command} itself, so that no client would see its rejection. */
+    default boolean isInternal(Object command) {
+        return false;
+    }
+
+    /** Returns the entity that {@code command} erases, if there is one. */
+    default @Nullable String erasedBy(Object command) {
+        return null;
+    }
+
+    default void report(Object event, Listener listener) {}
+}

@@ -1,0 +1,49 @@
+package org.uitto.replicated.internal.machine;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.uitto.format.internal.WireFormat;
+import org.uitto.kryo.KryoLimits;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.store.internal.rows.RowKey;
+import org.uitto.store.internal.rows.RowKind;
+import org.uitto.store.internal.rows.Rows;
+
+/**
+ * An event that adds, replaces and removes rows, in any group. It follows the other events of its command, and is left out of event
+ * pages. Needs protocol version 4.
+ */
+public record RowsChanged(List<Change> changes) implements KryoSerializable {
+    public static final int KRYO_ID = 610;
+
+    /** @param value null to remove the row */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record Change(RowKey key, byte @Nullable [] value) {}
+
+    public Rows applyTo(Rows rows) {
+        Rows after = rows;
+        for (Change change : changes) {
+            after = change.value == null ? after.without(change.key) : after.with(change.key, change.value);
+        }
+        return after;
+    }
+
+    /** Layout: the count, then for each change its kind and slice (varints), its key, and its optional value. */
+    public static WireFormat<RowsChanged> format(KryoLimits limits) {
+        WireFormat<byte[]> bytes = WireFormat.bytes(limits);
+        WireFormat<Optional<byte[]>> value = bytes.optional();
+        return WireFormat.<Change>of(
+                        (output, change) -> {
+                            output.writeVarInt(change.key.kind().id(), true);
+                            output.writeVarInt(change.key.slice(), true);
+                            bytes.write(output, change.key.bytes());
+                            value.write(output, Optional.ofNullable(change.value));
+                        },
+                        input -> new Change(
+                                new RowKind(input.readVarInt(true)).key(input.readVarInt(true), bytes.read(input)),
+                                value.read(input).orElse(null)))
+                .list(limits, 4)
+                .as(RowsChanged::new, RowsChanged::changes);
+    }
+}

@@ -1,0 +1,183 @@
+package org.uitto.replicated.internal.messaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.MessageStatus.Kind;
+import org.uitto.replicated.MessageStatus.Problem;
+import org.uitto.store.internal.rows.Row;
+import org.uitto.store.internal.rows.RowKey;
+import org.uitto.store.internal.rows.RowKind;
+
+/** Lists, retries, discards and erases messages, on the leader. Not thread-safe. */
+final class MessageAdministration {
+    private static final Logger LOG = LoggerFactory.getLogger(MessageAdministration.class);
+    private static final Pattern ID = Pattern.compile("(in|out|gap)-(\\d{1,18})");
+    private static final Map<String, RowKind> KINDS =
+            Map.of("in", MessageTable.INBOX, "out", MessageTable.OUTBOX, "gap", MessageTable.GAPS);
+
+    /** An erasure waits this long for the delivery of what its entity has sent. */
+    private static final Duration ERASURE_DELAY = Duration.ofSeconds(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private final MessagingContext context;
+    private final Relay relay;
+    private final InboxDispatcher dispatcher;
+    /** The entities whose erasure has had its delay. */
+    private final Set<String> delayed = new HashSet<>();
+
+    MessageAdministration(MessagingContext context, Relay relay, InboxDispatcher dispatcher) {
+        this.context = context;
+        this.relay = relay;
+        this.dispatcher = dispatcher;
+    }
+
+    /** Thread-safe, if nothing changes {@code table}. */
+    static MessageStatus statusOf(MessageTable table, long nowMillis, List<Problem> problems) {
+        long oldestMillis = Stream.of(MessageTable.OUTBOX, MessageTable.INBOX)
+                .flatMap(kind -> table.all(kind).findFirst().stream())
+                .mapToLong(row -> Message.ofBytes(row.value()).sentAtMillis())
+                .reduce(nowMillis, Math::min);
+        return new MessageStatus(
+                table.count(MessageTable.OUTBOX),
+                table.count(MessageTable.INBOX),
+                table.count(MessageTable.PARKED),
+                (int) gapsIn(table).count(),
+                Duration.ofMillis(nowMillis - oldestMillis),
+                table.lastSent() > 0,
+                problems);
+    }
+
+    private static Stream<Row> gapsIn(MessageTable table) {
+        return table.all(MessageTable.GAPS).filter(row -> row.value().length > 0);
+    }
+
+    MessageStatus status(MessageTable table, int limit) {
+        Stream<Problem> gaps = gapsIn(table)
+                .map(row -> new Problem(
+                        "gap-" + MessageTable.numberOf(row), Kind.GAP, "", "", "", new String(row.value(), UTF_8)));
+        Stream<Problem> parked = table.all(MessageTable.PARKED)
+                .flatMap(row ->
+                        describe(table, Kind.PARKED, MessageTable.numberOf(row), new String(row.value(), UTF_8)));
+        Stream<Problem> retrying = dispatcher.failures().entrySet().stream()
+                .filter(failure -> table.get(MessageTable.PARKED, failure.getKey()) == null)
+                .flatMap(failure -> describe(table, Kind.RETRYING, failure.getKey(), failure.getValue()));
+        Stream<Problem> undelivered = relay.failures(limit).entrySet().stream()
+                .flatMap(failure -> describe(table, Kind.UNDELIVERED, failure.getKey(), failure.getValue()));
+        return statusOf(
+                table,
+                context.nowMillis(),
+                Stream.of(gaps, parked, retrying, undelivered)
+                        .flatMap(kind -> kind.limit(limit))
+                        .toList());
+    }
+
+    private Stream<Problem> describe(MessageTable table, Kind kind, long number, String error) {
+        boolean isOutgoing = kind == Kind.UNDELIVERED;
+        return Stream.ofNullable(table.get(isOutgoing ? MessageTable.OUTBOX : MessageTable.INBOX, number))
+                .map(Message::ofBytes)
+                .map(message -> new Problem(
+                        (isOutgoing ? "out-" : "in-") + number,
+                        kind,
+                        message.sender().toString(),
+                        message.receiver().toString(),
+                        StoredValue.ofBytes(message.payload(), context.codec).className(context.codec),
+                        error));
+    }
+
+    /** Returns the number of messages or gaps that the request has changed. */
+    int resolve(MessageTable table, MessageCommand.Resolve request) {
+        if (request.id().isEmpty()) {
+            return resolveInInbox(
+                    table,
+                    table.all(MessageTable.PARKED).map(MessageTable::numberOf).toList(),
+                    request.discards());
+        }
+        Matcher id = ID.matcher(request.id().get());
+        if (!id.matches()) {
+            return 0;
+        }
+        long number = Long.parseLong(id.group(2));
+        RowKey key = table.key(Objects.requireNonNull(KINDS.get(id.group(1))), number);
+        byte[] row = table.get(key);
+        if (row != null && key.kind().equals(MessageTable.INBOX)) {
+            return resolveInInbox(table, List.of(number), request.discards());
+        } else if (row == null || row.length == 0 || !request.discards()) {
+            return 0;
+        } else if (key.kind().equals(MessageTable.GAPS)) {
+            table.set(key, new byte[0]); // The row stays, or the next batch would report the gap again.
+        } else {
+            table.remove(key);
+        }
+        return 1;
+    }
+
+    private int resolveInInbox(MessageTable table, List<Long> numbers, boolean discards) {
+        for (long number : numbers) {
+            if (discards) {
+                table.remove(table.key(MessageTable.INBOX, number));
+            } else {
+                table.set(table.key(MessageTable.PARKED, number), null);
+            }
+        }
+        dispatcher.onResolved(new HashSet<>(numbers));
+        return numbers.size();
+    }
+
+    /** Returns whether the erasure of an entity has to wait for its messages to leave the outbox. Its mailbox is then held. */
+    boolean delaysErasure(MessageTable table, String entityId) {
+        List<RowKey> sent = table.all(MessageTable.OUTBOX)
+                .filter(row -> Message.ofBytes(row.value()).sender().entityId().equals(entityId))
+                .map(Row::key)
+                .toList();
+        if (sent.isEmpty() || !delayed.add(entityId)) {
+            return false;
+        }
+        context.mailboxes.hold(entityId);
+        releaseWhenDelivered(entityId, sent, ERASURE_DELAY);
+        return true;
+    }
+
+    private void releaseWhenDelivered(String entityId, List<RowKey> sent, Duration left) {
+        context.after(
+                POLL_INTERVAL,
+                () -> context.submit(table -> {
+                    if (left.isNegative() || sent.stream().allMatch(key -> table.get(key) == null)) {
+                        context.mailboxes.release(entityId);
+                    } else {
+                        releaseWhenDelivered(entityId, sent, left.minus(POLL_INTERVAL));
+                    }
+                }));
+    }
+
+    /** Removes the messages of an entity that is being erased. */
+    void erase(MessageTable table, String entityId) {
+        delayed.remove(entityId);
+        List<Row> erased = table.messagesOf(party -> party.entityId().equals(entityId));
+        if (!erased.isEmpty()) {
+            erased.forEach(row -> table.remove(row.key()));
+            dispatcher.onResolved(erased.stream()
+                    .filter(row -> row.key().kind().equals(MessageTable.INBOX))
+                    .map(MessageTable::numberOf)
+                    .collect(Collectors.toSet()));
+            LOG.warn(
+                    "An erasure in group {} discards {} durable messages that have not taken effect",
+                    context.group(),
+                    erased.size());
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.uitto.replicated.internal.messaging;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.RowHost.Route;
+import org.uitto.replicated.internal.machine.RowHost.Slices;
+
+/** The requests that every group of protocol version 4 serves for durable messages. */
+public sealed interface MessageCommand extends KryoSerializable, EntityAddressing.Addressed {
+    /**
+     * Offers the oldest unacknowledged messages from the slices {@code from} of {@code sender} to the slices {@code to}, in order and
+     * without omissions. The reply is false if the group does not have exactly these slices.
+     *
+     * @param acknowledged the highest number that the receiver has acknowledged, by history
+     * @param historyEnds the last number of each history of the sender that has ended
+     */
+    record Deliver(
+            String sender,
+            Slices from,
+            Slices to,
+            Map<Long, Long> acknowledged,
+            Map<Long, Long> historyEnds,
+            List<byte[]> messages,
+            ActorRef<Boolean> replyTo)
+            implements MessageCommand {}
+
+    /** Asks the first group of a type for all its groups. */
+    record GetRoutes(ActorRef<Routes> replyTo) implements MessageCommand {}
+
+    /** @param routes empty if they are not determined yet */
+    record Routes(List<Route> routes) implements KryoSerializable {}
+
+    /** Makes this leader's relay send and acknowledge nothing, for at most {@code millis}. The reply is whether the group has ever sent a message. */
+    record Pause(long id, long millis, ActorRef<Boolean> replyTo) implements MessageCommand {}
+
+    /** Ends a pause. The reply is whether it has lasted until now. */
+    record Resume(long id, ActorRef<Boolean> replyTo) implements MessageCommand {}
+
+    /** Requests the backlog, with up to {@code limit} problems of each kind. As a read, it has no problems. */
+    record GetStatus(int limit, ActorRef<MessageStatus> replyTo) implements MessageCommand {}
+
+    /**
+     * Retries or discards. The reply is the number of messages or gaps.
+     *
+     * @param id that of a {@link MessageStatus.Problem}; empty for all parked messages
+     */
+    record Resolve(Optional<String> id, boolean discards, ActorRef<Integer> replyTo) implements MessageCommand {}
+}

@@ -1,0 +1,217 @@
+package org.uitto.replicated.internal.messaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
+import org.uitto.log.Lineage;
+import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EffectFactories;
+import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
+import org.uitto.replicated.internal.tracing.CommandTracing;
+
+/** Decides how each command changes the outbox and the inbox, for one term of leadership. Not thread-safe. */
+final class MessageHandler {
+    /** Work that was accepted earlier may exceed the limits of the outbox by this factor, so that a backlog can drain. */
+    private static final int INTERNAL_HEADROOM = 2;
+
+    final InboxDispatcher dispatcher;
+    final MessageAdministration administration;
+
+    private final EffectFactory<Object, Object> effects = EffectFactories.instance();
+    private final MessagingContext context;
+    private final RowHost host;
+    private final Supplier<Lineage> lineage;
+    private final Relay relay;
+    private final Runnable unregister;
+    /** Stands for the history until a new group knows it. Above all real ids, and different if the group is ever created again. */
+    private final long provisionalHistory;
+
+    private volatile MessageTable committed;
+
+    MessageHandler(MessagingContext context, RowHost host, Supplier<Lineage> lineage, MessageTable initial) {
+        this.context = context;
+        this.host = host;
+        this.lineage = lineage;
+        this.committed = initial;
+        this.provisionalHistory = Lineage.MAX_ID + context.nowMillis();
+        this.relay = new Relay(context, initial, this::supersededHistories);
+        this.dispatcher = new InboxDispatcher(context);
+        this.administration = new MessageAdministration(context, relay, dispatcher);
+        this.unregister = MessageBacklogs.register(
+                context.machine.system(),
+                context.group(),
+                () -> MessageAdministration.statusOf(committed, context.nowMillis(), List.of()));
+        if (initial.count(MessageTable.INBOX) > 0) {
+            context.execute(dispatcher::onAdded);
+        }
+        relay.onCommitted(initial);
+    }
+
+    private List<Long> supersededHistories() {
+        Lineage known = lineage.get();
+        return known.histories().stream()
+                .map(history -> (long) history.id())
+                .filter(id -> id != known.currentId())
+                .toList();
+    }
+
+    void onCommitted(MessageTable table) {
+        committed = table;
+        relay.onCommitted(table);
+    }
+
+    void end() {
+        context.end();
+        unregister.run();
+    }
+
+    Effect<Object, Object> onRequest(Object state, MessageTable table, MessageCommand command) {
+        if (command instanceof MessageCommand.Deliver batch) {
+            return onBatch(state, table, batch);
+        } else if (command instanceof MessageCommand.GetRoutes query) {
+            return effects.reply(query.replyTo(), new MessageCommand.Routes(host.routesOf(state, context.group())));
+        } else if (command instanceof MessageCommand.GetStatus query) {
+            return effects.reply(query.replyTo(), administration.status(table, query.limit()));
+        } else if (command instanceof MessageCommand.Resolve request) {
+            return effects.reply(request.replyTo(), administration.resolve(table, request));
+        } else if (command instanceof MessageCommand.Pause pause) {
+            relay.pause(pause.id(), Duration.ofMillis(pause.millis()));
+            return effects.reply(pause.replyTo(), table.lastSent() > 0);
+        }
+        MessageCommand.Resume resume = (MessageCommand.Resume) command;
+        return effects.reply(resume.replyTo(), relay.resume(resume.id()));
+    }
+
+    private Effect<Object, Object> onBatch(Object state, MessageTable table, MessageCommand.Deliver batch) {
+        if (!context.machine.hasFourthVersion()) {
+            return refusal(upgradeAdvice());
+        } else if (!host.slicesOf(state).equals(Optional.of(batch.to()))) {
+            return effects.reply(batch.replyTo(), false);
+        } else if (table.inboxBytes() >= context.settings.maxInboxBytes()) {
+            return refusal("The inbox of " + context.group()
+                    + " is full (uitto.messages.max-inbox-bytes). Retry or discard its parked messages.");
+        }
+        new BatchAcceptor(context, table, batch).accept();
+        dispatcher.onAdded();
+        return effects.reply(batch.replyTo(), true);
+    }
+
+    private static Effect<Object, Object> refusal(String reason) {
+        return Inside.effect(List.of(), List.of(new PostCommitSideEffect.Unhandled<>(reason)));
+    }
+
+    private String upgradeAdvice() {
+        return "Durable messages need protocol version 4 in group " + context.group()
+                + ". Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.";
+    }
+
+    /** Passes the next message to {@code handler}. The entry with its events also removes it from the inbox. */
+    Effect<Object, Object> onNext(
+            MessageTable table, InboxDispatcher.Next next, Function<Object, Effect<Object, Object>> handler) {
+        InboxDispatcher.Attempt attempt = dispatcher.take(table, next);
+        if (attempt == null) {
+            return effects.none();
+        }
+        byte[] bytes = Objects.requireNonNull(table.remove(table.key(MessageTable.INBOX, attempt.number)));
+        Message message = Message.ofBytes(bytes);
+        if (!message.trace().isEmpty()) {
+            CommandLocation location =
+                    new CommandLocation(context.setup.group(), context.setup.self(), context.term, 0, attempt.number);
+            context.mailboxes.setTrace(CommandTracing.of(context.machine.system())
+                    .tracer()
+                    .handled(location, message.trace().getBytes(UTF_8)));
+        }
+        Effect<Object, Object> effect = handler.apply(host.commandFor(next.entityId(), decode(message)));
+        for (PostCommitSideEffect<Object> step : Inside.steps(effect)) {
+            if (step instanceof PostCommitSideEffect.Unhandled<Object> unhandled) {
+                throw new IllegalStateException(unhandled.reason());
+            }
+        }
+        onEvents(table, effect, bytes);
+        return effect;
+    }
+
+    private Object decode(Message message) {
+        try {
+            return StoredValue.ofBytes(message.payload(), context.codec).value(context.codec);
+        } catch (KryoSerializationException e) {
+            throw new IllegalStateException("Cannot read a durable message: " + e.getMessage(), e);
+        }
+    }
+
+    /** @param handled the message that has caused {@code effect}, if any */
+    void onEvents(MessageTable table, Effect<Object, Object> effect, byte @Nullable [] handled) {
+        RowHost.Listener listener = dispatcher.stashListener(table, handled);
+        for (Object event : Inside.events(effect)) {
+            host.report(event, listener);
+        }
+    }
+
+    /** Adds the messages of {@code effect} to the outbox, and returns it without them. */
+    Effect<Object, Object> send(
+            MessageTable table, String senderId, Effect<Object, Object> effect, boolean isInternal) {
+        if (!context.machine.hasFourthVersion()) {
+            throw new IllegalStateException(upgradeAdvice());
+        }
+        requireSpace(table, isInternal ? INTERNAL_HEADROOM : 1);
+        Message.Party sender = new Message.Party(context.name, senderId, host.sliceOf(senderId));
+        List<PostCommitSideEffect<Object>> others = new ArrayList<>(2);
+        for (PostCommitSideEffect<Object> step : Inside.steps(effect)) {
+            if (step instanceof PostCommitSideEffect.Send<Object> send) {
+                add(table, sender, send);
+            } else {
+                others.add(step);
+            }
+        }
+        return Inside.effect(Inside.events(effect), others);
+    }
+
+    private void requireSpace(MessageTable table, int factor) {
+        int count = table.count(MessageTable.OUTBOX);
+        if (count / factor >= context.settings.maxOutboxCount()
+                || table.outboxBytes() / factor >= context.settings.maxOutboxBytes()) {
+            throw new ReplicationException.OutboxFull(
+                    "The outbox of " + context.group() + " is full with " + count + " messages and "
+                            + table.outboxBytes()
+                            + " bytes (uitto.messages.max-outbox-messages, max-outbox-bytes). Retry later; \"uitto messages\" shows what delays them.");
+        }
+    }
+
+    private void add(MessageTable table, Message.Party sender, PostCommitSideEffect.Send<Object> send) {
+        int lengthBytes = table.send(new Message(
+                lineage.get().isKnown() ? lineage.get().currentId() : provisionalHistory,
+                table.lastSent() + 1,
+                sender,
+                new Message.Party(send.group(), send.entityId(), send.slice()),
+                context.nowMillis(),
+                context.mailboxes.trace().context(),
+                encode(send.message())));
+        if (lengthBytes > context.settings.maxMessageBytes()) {
+            throw new IllegalArgumentException("A durable message has " + lengthBytes + " bytes, but may have only "
+                    + context.settings.maxMessageBytes() + " (half of " + LargeMessages.MAX_BYTES + ")");
+        }
+    }
+
+    private byte[] encode(Object message) {
+        try {
+            return StoredValue.of(context.codec.rest(message)).toBytes();
+        } catch (KryoSerializationException e) {
+            throw new IllegalArgumentException("The message of thenSend must be serializable: " + e.getMessage(), e);
+        }
+    }
+}

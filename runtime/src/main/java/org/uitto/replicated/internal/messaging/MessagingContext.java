@@ -1,0 +1,71 @@
+package org.uitto.replicated.internal.messaging;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+
+/** The environment of the relay and the dispatcher for one term of leadership. Used on the replica's thread. */
+final class MessagingContext {
+    /** A step of the leader that reads the latest rows, and may change them. */
+    record Task(Consumer<MessageTable> action) implements EntityAddressing.Addressed {}
+
+    final MessagingStateMachine.Setup setup;
+    final StateMachineContext machine;
+    final Mailboxes<Object> mailboxes;
+    final MessageSettings settings;
+    final KryoCodec codec;
+    final long term;
+    /** The name under which this group sends. */
+    final String name;
+
+    private boolean hasEnded;
+
+    MessagingContext(
+            MessagingStateMachine.Setup setup,
+            StateMachineContext machine,
+            Mailboxes<Object> mailboxes,
+            long term,
+            String name) {
+        this.setup = setup;
+        this.machine = machine;
+        this.mailboxes = mailboxes;
+        this.term = term;
+        this.name = name;
+        this.settings = MessageSettings.of(machine.system().settings().config());
+        this.codec = KryoCodec.get(machine.system());
+    }
+
+    String group() {
+        return setup.group().value();
+    }
+
+    long nowMillis() {
+        return machine.clock().getAsLong();
+    }
+
+    void submit(Consumer<MessageTable> action) {
+        mailboxes.add(new Task(action));
+    }
+
+    /** Runs {@code task} on the replica's thread, if this leadership lasts. Thread-safe. */
+    void execute(Runnable task) {
+        mailboxes.execute(() -> {
+            if (!hasEnded) {
+                task.run();
+            }
+        });
+    }
+
+    void after(Duration delay, Runnable task) {
+        machine.system()
+                .scheduler()
+                .scheduleOnce(delay, () -> execute(task), machine.system().executionContext());
+    }
+
+    void end() {
+        hasEnded = true;
+    }
+}

@@ -1,0 +1,292 @@
+package org.uitto.replicated.internal.messaging;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.log.GroupId;
+import org.uitto.replicated.internal.machine.RowHost.Route;
+import org.uitto.replicated.internal.machine.RowHost.Slices;
+import org.uitto.replicated.internal.protocol.Backoff;
+
+/**
+ * Passes the committed messages of the outbox to the groups of their receivers, on the leader. Each of these groups has its own queue, with
+ * one batch in flight. Not thread-safe.
+ */
+final class Relay {
+    private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
+    /** Fits into one remote message by default. */
+    private static final int MAX_BATCH_BYTES = 96 * 1024;
+    /** Only for a lost reply, because the proxy reports its own timeout. */
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(50);
+    private static final long WARN_AFTER_MILLIS = 5_000;
+
+    private record Pending(long history, long number, int receiverSlice) {}
+
+    /** The messages for one group, in order. */
+    private static final class Channel {
+        final String receiver;
+        final Route route;
+        final Deque<Pending> queue = new ArrayDeque<>();
+        /** The highest acknowledged number by history, which may not be committed here yet. */
+        final Map<Long, Long> acknowledged = new TreeMap<>();
+
+        boolean isBusy;
+        int failureCount;
+        long warnAtMillis;
+        String error = "";
+
+        Channel(String receiver, Route route) {
+            this.receiver = receiver;
+            this.route = route;
+        }
+    }
+
+    private final MessagingContext context;
+    private final Supplier<List<Long>> supersededHistories;
+    /** By the receiver's name, and then by first slice. */
+    private final Map<String, NavigableMap<Integer, Channel>> channels = new LinkedHashMap<>();
+    /** The receivers whose groups are being looked up. */
+    private final Set<String> lookups = new HashSet<>();
+
+    private final Set<Long> pauses = new HashSet<>();
+    private final List<Runnable> afterPause = new ArrayList<>();
+    private MessageTable committed;
+    private long lastQueued;
+
+    Relay(MessagingContext context, MessageTable committed, Supplier<List<Long>> supersededHistories) {
+        this.context = context;
+        this.committed = committed;
+        this.supersededHistories = supersededHistories;
+    }
+
+    void onCommitted(MessageTable table) {
+        committed = table;
+        if (table.lastSent() > lastQueued) {
+            table.after(MessageTable.OUTBOX, lastQueued).forEach(row -> {
+                Message message = Message.ofBytes(row.value());
+                channelTo(message.receiver())
+                        .queue
+                        .add(new Pending(
+                                message.history(),
+                                message.number(),
+                                message.receiver().slice()));
+            });
+            lastQueued = table.lastSent();
+            sendAll();
+        }
+    }
+
+    /** A receiver is assumed to have one group, until that refuses a batch. */
+    private Channel channelTo(Message.Party receiver) {
+        return channels.computeIfAbsent(
+                        receiver.name(), name -> channelsFor(name, List.of(new Route(name, Slices.ALL))))
+                .floorEntry(receiver.slice())
+                .getValue();
+    }
+
+    private static NavigableMap<Integer, Channel> channelsFor(String receiver, List<Route> routes) {
+        NavigableMap<Integer, Channel> bySlice = new TreeMap<>();
+        routes.forEach(route -> bySlice.put(route.slices().first(), new Channel(receiver, route)));
+        return bySlice;
+    }
+
+    private void sendAll() {
+        channels.values().forEach(bySlice -> bySlice.values().forEach(this::send));
+    }
+
+    private void send(Channel channel) {
+        if (channel.isBusy || channel.queue.isEmpty() || !pauses.isEmpty()) {
+            return;
+        }
+        List<Pending> batch = new ArrayList<>();
+        List<byte[]> messages = new ArrayList<>();
+        long freeBytes = Math.min(MAX_BATCH_BYTES, context.settings.maxMessageBytes());
+        for (Iterator<Pending> each = channel.queue.iterator(); each.hasNext(); ) {
+            Pending pending = each.next();
+            byte[] message = committed.get(MessageTable.OUTBOX, pending.number);
+            if (message == null) {
+                each.remove(); // Discarded, erased, or moved by a split.
+            } else if (message.length > freeBytes && !batch.isEmpty()) {
+                break;
+            } else {
+                batch.add(pending);
+                messages.add(message);
+                freeBytes -= message.length;
+            }
+        }
+        if (!batch.isEmpty()) {
+            deliver(channel, batch, messages);
+        }
+    }
+
+    private void deliver(Channel channel, List<Pending> batch, List<byte[]> messages) {
+        Slices to = channel.route.slices();
+        committed
+                .named(MessageTable.ACKNOWLEDGED, channel.receiver)
+                .forEach(row -> channel.acknowledged.merge(
+                        MessageTable.numberOf(row),
+                        HighWaterMarks.ofBytes(row.value()).highestIn(to),
+                        Math::max));
+        channel.isBusy = true;
+        if (channel.failureCount == 0) {
+            channel.warnAtMillis = context.nowMillis() + WARN_AFTER_MILLIS;
+        }
+        this.<Boolean>ask(
+                channel.route.group(),
+                replyTo -> new MessageCommand.Deliver(
+                        context.name,
+                        committed.slices,
+                        to,
+                        new TreeMap<>(channel.acknowledged),
+                        committed.historyEnds(supersededHistories.get()),
+                        messages,
+                        replyTo),
+                isAccepted -> {
+                    if (isAccepted) {
+                        onAccepted(channel, batch);
+                    } else {
+                        onFailed(channel, "The slices of the group are changing");
+                    }
+                },
+                error -> onFailed(channel, error));
+    }
+
+    private <T> void ask(
+            String group,
+            Function<ActorRef<T>, MessageCommand> request,
+            Consumer<T> onReply,
+            Consumer<String> onError) {
+        CompletionStageConverter.direct(AskPattern.<Object, T>ask(
+                        context.setup.proxies().apply(new GroupId(group)),
+                        request::apply,
+                        ASK_TIMEOUT,
+                        context.machine.system().scheduler()))
+                .whenComplete((reply, failure) -> context.execute(() -> {
+                    if (failure == null) {
+                        onReply.accept(reply);
+                    } else {
+                        onError.accept(
+                                String.valueOf(StageFailures.causeOf(failure).getMessage()));
+                    }
+                }));
+    }
+
+    private void onAccepted(Channel channel, List<Pending> batch) {
+        if (!pauses.isEmpty()) {
+            afterPause.add(() -> onAccepted(channel, batch));
+            return;
+        }
+        Map<Long, Long> highest = new TreeMap<>();
+        for (Pending pending : batch) {
+            highest.put(pending.history, pending.number);
+            channel.queue.poll(); // Empty if the channel was replaced.
+        }
+        channel.acknowledged.putAll(highest);
+        context.submit(table -> {
+            batch.forEach(pending -> table.remove(table.key(MessageTable.OUTBOX, pending.number)));
+            highest.forEach((history, number) ->
+                    table.raise(MessageTable.ACKNOWLEDGED, channel.receiver, history, channel.route.slices(), number));
+        });
+        channel.isBusy = false;
+        channel.failureCount = 0;
+        send(channel);
+    }
+
+    private void onFailed(Channel channel, String error) {
+        channel.error = error;
+        channel.failureCount++;
+        if (context.nowMillis() >= channel.warnAtMillis) {
+            channel.warnAtMillis = Long.MAX_VALUE;
+            LOG.warn(
+                    "Group {} cannot deliver durable messages to {}, and keeps trying. Is the receiver started and upgraded? {}",
+                    context.group(),
+                    channel.route.group(),
+                    error);
+        }
+        String receiver = channel.receiver;
+        if (lookups.add(receiver)) {
+            this.<MessageCommand.Routes>ask(
+                    receiver,
+                    MessageCommand.GetRoutes::new,
+                    reply -> onRoutes(receiver, reply.routes()),
+                    failure -> lookups.remove(receiver));
+        }
+        context.after(Duration.ofNanos(Backoff.nanosAfter(FIRST_RETRY_DELAY, channel.failureCount)), () -> {
+            channel.isBusy = false;
+            send(channel);
+        });
+    }
+
+    /** Batches that are still in flight do no harm, because the receiver drops duplicates. */
+    private void onRoutes(String receiver, List<Route> routes) {
+        lookups.remove(receiver);
+        Collection<Channel> before =
+                Objects.requireNonNull(channels.get(receiver)).values();
+        if (!routes.isEmpty()
+                && !routes.equals(before.stream().map(channel -> channel.route).toList())) {
+            NavigableMap<Integer, Channel> after = channelsFor(receiver, routes);
+            before.stream()
+                    .flatMap(channel -> channel.queue.stream())
+                    .sorted(Comparator.comparingLong(Pending::number))
+                    .forEach(pending -> after.floorEntry(pending.receiverSlice)
+                            .getValue()
+                            .queue
+                            .add(pending));
+            before.forEach(channel -> channel.queue.clear());
+            channels.put(receiver, after);
+            sendAll();
+        }
+    }
+
+    /** Returns the number and the error of the first messages for each group whose last batch has failed. */
+    SortedMap<Long, String> failures(int limit) {
+        SortedMap<Long, String> errors = new TreeMap<>();
+        channels.values().stream()
+                .flatMap(bySlice -> bySlice.values().stream())
+                .filter(channel -> channel.failureCount > 0)
+                .forEach(channel -> channel.queue.stream()
+                        .filter(pending -> committed.get(MessageTable.OUTBOX, pending.number) != null)
+                        .limit(limit)
+                        .forEach(pending -> errors.put(pending.number, channel.error)));
+        return errors;
+    }
+
+    void pause(long id, Duration atMost) {
+        pauses.add(id);
+        context.after(atMost, () -> resume(id));
+    }
+
+    /** Returns whether the pause has lasted until now. */
+    boolean resume(long id) {
+        boolean hasLasted = pauses.remove(id);
+        List<Runnable> waited = List.copyOf(afterPause);
+        afterPause.clear();
+        waited.forEach(Runnable::run);
+        sendAll();
+        return hasLasted;
+    }
+}

@@ -1,0 +1,5 @@
+/** Durable messages: the outbox, its relay, the inbox and its dispatcher. See docs/internals/mechanisms/durable-messages.md. */
+@NullMarked
+package org.uitto.replicated.internal.messaging;
+
+import org.jspecify.annotations.NullMarked;

@@ -25,7 +25,11 @@ public interface RowHost {
     interface Listener {
         void onStashed(String entityId, long stashNumber);
 
-        /** @param isDropped whether the command left the stash without having been handled */
+        /**
+         * A command has left the stash.
+         *
+         * @param isDropped whether the command left the stash without having been handled
+         */
         void onUnstashed(String entityId, long stashNumber, boolean isDropped);
 
         /** The entity's stash was dropped with it. */

@@ -17,7 +17,11 @@ import org.uitto.store.internal.rows.Rows;
 public record RowsChanged(List<Change> changes) implements KryoSerializable {
     public static final int KRYO_ID = 610;
 
-    /** @param value null to remove the row */
+    /**
+     * The change of one row.
+     *
+     * @param value null to remove the row
+     */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Change(RowKey key, byte @Nullable [] value) {}
 

@@ -32,7 +32,11 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
     /** Asks the first group of a type for all its groups. */
     record GetRoutes(ActorRef<Routes> replyTo) implements MessageCommand {}
 
-    /** @param routes empty if they are not determined yet */
+    /**
+     * The groups of a type, in slice order.
+     *
+     * @param routes empty if they are not determined yet
+     */
     record Routes(List<Route> routes) implements KryoSerializable {}
 
     /** Makes this leader's relay send and acknowledge nothing, for at most {@code millis}. The reply is whether the group has ever sent a message. */

@@ -23,7 +23,11 @@ import org.uitto.replicated.internal.machine.StateMachineDefinition;
 
 /** Adds durable messages to the state machine of a replica. Only the leader runs this code: the others just apply its row changes. */
 public final class MessagingStateMachine extends RowStateMachine {
-    /** @param proxies returns this node's proxy for any group */
+    /**
+     * The place of the replica in its cluster.
+     *
+     * @param proxies returns this node's proxy for any group
+     */
     public record Setup(GroupId group, NodeId self, Function<GroupId, ActorRef<Object>> proxies) {}
 
     private final StateMachineContext context;

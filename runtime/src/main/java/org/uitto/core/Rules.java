@@ -296,7 +296,12 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
 
     /** Handles a stored snapshot of this node's own state (§7). */
     public final Transition onSnapshotSaved(StoredSnapshot snapshot) {
-        return snapshots().onSaved(snapshot);
+        return onSnapshotSaved(snapshot, Long.MAX_VALUE);
+    }
+
+    /** Handles it likewise, but keeps the entries after {@code maxBaseIndex}, which is not before the base of the log. */
+    public final Transition onSnapshotSaved(StoredSnapshot snapshot, long maxBaseIndex) {
+        return snapshots().onSaved(snapshot, maxBaseIndex);
     }
 
     /** Handles a snapshot that was fetched and stored to replace this node's diverged state. */

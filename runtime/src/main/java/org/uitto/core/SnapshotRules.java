@@ -23,12 +23,12 @@ record SnapshotRules(NodeView node, RoleState state) {
      * Compacts the log after a snapshot of this node's own state. Some entries that the snapshot covers are retained
      * for lagging followers.
      */
-    Transition onSaved(StoredSnapshot snapshot) {
+    Transition onSaved(StoredSnapshot snapshot, long maxBaseIndex) {
         long index = snapshot.position().index();
         if (!isNewer(snapshot) || index > state.commitIndex() || !node.log().contains(snapshot.position())) {
             return Transition.to(state); // A newer snapshot arrived from a leader meanwhile.
         }
-        return compact(snapshot);
+        return compact(snapshot, maxBaseIndex);
     }
 
     /**
@@ -50,12 +50,13 @@ record SnapshotRules(NodeView node, RoleState state) {
         if (state instanceof Leader || isOlder || !node.log().contains(position)) {
             return Transition.to(state);
         }
-        return compact(snapshot);
+        return compact(snapshot, Long.MAX_VALUE);
     }
 
-    private Transition compact(StoredSnapshot snapshot) {
+    private Transition compact(StoredSnapshot snapshot, long maxBaseIndex) {
         long index = snapshot.position().index();
         long baseIndex = node.log().indexBeforeBytes(index, node.limits().retainedLogBytes());
+        baseIndex = Math.min(baseIndex, maxBaseIndex);
         if (node.limits().compactsFirstEntry()) {
             baseIndex = Math.max(baseIndex, 1);
         }

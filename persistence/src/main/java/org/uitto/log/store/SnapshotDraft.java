@@ -12,6 +12,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotTask.NumberedPart;
+import org.uitto.log.store.internal.ManifestPrefix;
 
 /**
  * A bounded pipe that carries a snapshot from the thread that serializes it to the {@link SnapshotStorage}. The
@@ -173,5 +174,10 @@ public final class SnapshotDraft {
                 ? Optional.of(
                         new SnapshotInfo(position, configuration, lengthBytes(), bodySum.checksumWithPrefix(header)))
                 : Optional.empty();
+    }
+
+    /** Returns the manifest in the header of the finished draft. */
+    synchronized Optional<ByteString> manifest() {
+        return new ManifestPrefix().add(ByteString.fromArrayUnsafe(header)).manifest();
     }
 }

@@ -17,6 +17,7 @@ import org.uitto.log.store.SnapshotStorage.ReadPiece;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
+import org.uitto.log.store.internal.OwnedFiles;
 
 /**
  * The reading half of {@link SnapshotStorage}: loads whole snapshots for this node, and serves chunks to others. See
@@ -26,6 +27,7 @@ record SnapshotReader(
         StorageSetup setup,
         CurrentAndSpareSnapshots slots,
         SnapshotPartLoader loader,
+        OwnedFiles files,
         org.apache.pekko.actor.ActorRef storage,
         ActorRef<? super SnapshotNotice> owner) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReader.class);
@@ -47,6 +49,7 @@ record SnapshotReader(
     private void loadFrom(StoredSnapshot snapshot, IncomingSnapshot bytes, int part, Consumer<Throwable> onUnreadable) {
         if (part > snapshot.partCount()) {
             if (bytes.isValid()) {
+                files.onLoaded(snapshot.info(), bytes.manifest());
                 owner.tell(new Loaded(snapshot, bytes.contents(storage)));
             } else {
                 onUnreadable.accept(new CorruptSnapshotException("it is corrupt: its checksum does not match"));
@@ -73,11 +76,13 @@ record SnapshotReader(
      * it.
      */
     void serve(FetchChunk request) {
+        files.renewLease(request.info(), true);
         read(request.info(), request.offset(), setup.chunkBytes(), bytes -> sendChunk(request, bytes));
     }
 
     /** Sends a chunk to a reader outside the group. */
     void read(ReadPiece request) {
+        files.renewLease(request.info(), false);
         read(
                 request.info(),
                 request.offset(),
@@ -86,9 +91,12 @@ record SnapshotReader(
     }
 
     private void read(SnapshotInfo info, long offset, int maxBytes, Consumer<ByteString> reader) {
-        boolean isWithin = offset >= 0 && offset < info.lengthBytes();
+        if (offset >= info.lengthBytes()) {
+            files.read(info, offset, maxBytes, reader);
+            return;
+        }
         slots.find(info)
-                .filter(found -> isWithin)
+                .filter(found -> offset >= 0)
                 .ifPresentOrElse(
                         found -> read(found, offset, maxBytes, reader),
                         () -> reader.accept(ByteString.emptyByteString()));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.DeadLetterSuppression;
@@ -23,6 +24,7 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
@@ -37,6 +39,7 @@ import org.uitto.log.store.SnapshotNotice.Unreadable;
 import org.uitto.log.store.SnapshotPartLoader.Part;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
+import org.uitto.log.store.internal.OwnedFiles;
 
 /**
  * Stores one replica's snapshots in a Pekko snapshot store, in parts, and transfers them to other nodes, in chunks. It
@@ -136,10 +139,13 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         INSTANCE
     }
 
+    private record Task(Runnable action) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
+
     private final StorageSetup setup;
     private final String persistenceId;
     private final CurrentAndSpareSnapshots slots;
     private final SnapshotPartLoader loader;
+    private final OwnedFiles files;
     private final SnapshotReader reader;
     private final SnapshotWriter writer;
 
@@ -149,18 +155,30 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
      */
     private @Nullable Part currentPart;
 
-    private SnapshotStorage(StorageSetup setup, ActorRef<? super SnapshotNotice> owner) {
+    private SnapshotStorage(
+            StorageSetup setup,
+            Function<OwnedFiles.Storage, OwnedFiles> filesFactory,
+            ActorRef<? super SnapshotNotice> owner) {
         this.setup = setup;
         this.persistenceId = "uitto/" + setup.group() + "/snapshots/" + setup.node();
         this.slots = new CurrentAndSpareSnapshots(setup.clock());
         this.loader = new SnapshotPartLoader(this::loadPart);
-        this.reader = new SnapshotReader(setup, slots, loader, getSelf(), owner);
-        this.writer = new SnapshotWriter(setup, slots, loader, new Disk(), owner);
+        this.files = filesFactory.apply(new FilesAdapter());
+        this.reader = new SnapshotReader(setup, slots, loader, files, getSelf(), owner);
+        this.writer = new SnapshotWriter(setup, slots, loader, files, new Disk(), owner);
     }
 
     /** Returns the props of a storage that reports to {@code owner}. */
     public static Props props(StorageSetup setup, ActorRef<? super SnapshotNotice> owner) {
-        return Props.create(SnapshotStorage.class, () -> new SnapshotStorage(setup, owner));
+        return props(setup, storage -> OwnedFiles.NONE, owner);
+    }
+
+    /** Returns the props of a storage whose snapshots may own files. */
+    public static Props props(
+            StorageSetup setup,
+            Function<OwnedFiles.Storage, OwnedFiles> files,
+            ActorRef<? super SnapshotNotice> owner) {
+        return Props.create(SnapshotStorage.class, () -> new SnapshotStorage(setup, files, owner));
     }
 
     @Override
@@ -217,8 +235,9 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
                         request -> request.replyTo()
                                 .tell(new Described(slots.inUse().map(StoredSnapshot::info))))
                 .match(ReadPiece.class, reader::read)
-                .match(Use.class, use -> slots.use(use.snapshot()))
-                .match(Discard.class, discard -> slots.discard(discard.snapshot()))
+                .match(Use.class, this::use)
+                .match(Discard.class, this::discard)
+                .match(Task.class, task -> task.action().run())
                 .match(SaveSnapshotSuccess.class, saved -> writer.onWritten())
                 .match(SaveSnapshotFailure.class, failure -> writer.onFailed(failure.cause(), snapshotPluginId()))
                 .match(DeleteSnapshotsSuccess.class, cleared -> writer.onWritten())
@@ -232,6 +251,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     @Override
     public void postStop() throws Exception {
         writer.stop();
+        files.stop();
         super.postStop();
     }
 
@@ -239,6 +259,16 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         StoredSnapshot snapshot = load.snapshot();
         slots.onRecovered(snapshot);
         reader.load(snapshot, snapshotPluginId() + ", persistence id " + slotId(snapshot.slot()));
+    }
+
+    private void use(Use use) {
+        slots.use(use.snapshot());
+        files.use(use.snapshot().info());
+    }
+
+    private void discard(Discard discard) {
+        slots.discard(discard.snapshot());
+        files.discard(discard.snapshot().info());
     }
 
     private void loadPart(Part part) {
@@ -279,6 +309,36 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         @Override
         public org.apache.pekko.actor.ActorRef self() {
             return getSelf();
+        }
+    }
+
+    /** Connects the owned files to this actor. */
+    private final class FilesAdapter implements OwnedFiles.Storage {
+        private final org.apache.pekko.actor.ActorRef storage = getSelf();
+
+        @Override
+        public void execute(Runnable task) {
+            storage.tell(new Task(task), storage);
+        }
+
+        @Override
+        public void schedule(String key, Duration delay, Runnable task) {
+            timers().startSingleTimer(key, new Task(task), delay);
+        }
+
+        @Override
+        public void requestChunk(NodeId source, SnapshotInfo snapshot, long offset) {
+            setup.network().accept(source, new FetchChunk(setup.node(), snapshot, offset));
+        }
+
+        @Override
+        public long nanoTime() {
+            return setup.clock().getAsLong();
+        }
+
+        @Override
+        public Logger log() {
+            return setup.log().apply(LoggerFactory.getLogger(SnapshotStorage.class));
         }
     }
 }

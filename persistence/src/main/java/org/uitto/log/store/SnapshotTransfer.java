@@ -20,7 +20,7 @@ public sealed interface SnapshotTransfer extends NoSerializationVerificationNeed
     /**
      * Requests the chunk of a snapshot at {@code offset}.
      *
-     * @param offset the offset of the first byte; less than the snapshot's length
+     * @param offset the offset of the first byte; the files that the snapshot owns follow its own bytes
      */
     record FetchChunk(NodeId from, SnapshotInfo info, long offset) implements SnapshotTransfer {}
 

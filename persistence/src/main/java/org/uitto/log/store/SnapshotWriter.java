@@ -2,10 +2,13 @@ package org.uitto.log.store;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.log.NodeId;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
@@ -20,6 +23,7 @@ import org.uitto.log.store.SnapshotTask.NumberedPart;
 import org.uitto.log.store.SnapshotTask.Saving;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
+import org.uitto.log.store.internal.OwnedFiles;
 
 /**
  * The writing half of {@link SnapshotStorage}: stores one snapshot at a time, part by part, while it is being
@@ -56,6 +60,7 @@ final class SnapshotWriter {
     private final StorageSetup setup;
     private final CurrentAndSpareSnapshots slots;
     private final SnapshotPartLoader loader;
+    private final OwnedFiles files;
     private final Disk disk;
     private final ActorRef<? super SnapshotNotice> owner;
 
@@ -72,16 +77,20 @@ final class SnapshotWriter {
             StorageSetup setup,
             CurrentAndSpareSnapshots slots,
             SnapshotPartLoader loader,
+            OwnedFiles files,
             Disk disk,
             ActorRef<? super SnapshotNotice> owner) {
         this.setup = setup;
         this.slots = slots;
         this.loader = loader;
+        this.files = files;
         this.disk = disk;
         this.owner = owner;
     }
 
     void save(Save save) {
+        files.cancelFetchUpTo(save.position().index()); // Log replication was faster.
+
         String busy = busyReason();
         if (busy.isEmpty()) {
             start(new Saving(save, slots.spareSlot(), setup.partBytes(), disk::proceedSoon));
@@ -159,7 +168,7 @@ final class SnapshotWriter {
     void onWritten() {
         isWriting = false;
         if (clearing != null) {
-            clearing.done().complete(null);
+            files.purge(clearing.minIndex(), clearing.done());
             clearing = null;
         }
         proceed();
@@ -217,9 +226,35 @@ final class SnapshotWriter {
             refuse(saving.save, "it cannot be serialized: " + failure.get().getMessage());
         } else if (result.isPresent()) {
             clearTask();
-            slots.onStored(result.get());
-            owner.tell(new Saved(result.get()));
+            storeFiles(
+                    result.get(),
+                    saving.save.draft().manifest(),
+                    Optional.empty(),
+                    new Saved(result.get()),
+                    reason -> refuse(saving.save, reason));
         }
+    }
+
+    /** Sends {@code notice} once the files of a stored snapshot are durable too. No other task starts meanwhile. */
+    private void storeFiles(
+            StoredSnapshot snapshot,
+            Optional<ByteString> manifest,
+            Optional<NodeId> source,
+            SnapshotNotice notice,
+            Consumer<String> onFailure) {
+        slots.onStored(snapshot);
+        if (manifest.isEmpty()) {
+            owner.tell(notice);
+            return;
+        }
+        files.store(snapshot.info(), manifest.get(), source, failure -> {
+            if (failure.isEmpty()) {
+                owner.tell(notice);
+            } else {
+                slots.discard(snapshot);
+                onFailure.accept(failure.get());
+            }
+        });
     }
 
     private void requestChunkOrFinish(Fetching fetching) {
@@ -232,14 +267,28 @@ final class SnapshotWriter {
         }
         clearTask();
         if (fetching.received.isValid()) {
-            slots.onStored(fetching.target);
-            owner.tell(new Fetched(fetching.target, fetching.received.contents(disk.self())));
+            storeFiles(
+                    fetching.target,
+                    fetching.received.manifest(),
+                    Optional.of(fetching.source),
+                    new Fetched(fetching.target, fetching.received.contents(disk.self())),
+                    reason -> log().warn(
+                                    "The transfer of the files of {} of group {} from node {} has stopped: {}. It resumes if a snapshot is still needed.",
+                                    fetching,
+                                    setup.group(),
+                                    fetching.source,
+                                    reason));
         } else {
             log().warn("{} of group {} was corrupt on arrival; it will be fetched again.", fetching, setup.group());
         }
     }
 
     void onChunk(Chunk chunk) {
+        if (chunk.offset() >= chunk.info().lengthBytes()) {
+            files.onChunk(chunk.info(), chunk.offset(), chunk.bytes());
+            return;
+        }
+
         if (!(task instanceof Fetching current) || !current.expects(chunk)) {
             return; // A duplicate, or part of a snapshot that is no longer needed.
         }

@@ -2,10 +2,12 @@ package org.uitto.internal.hosting;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -32,10 +34,13 @@ import org.uitto.node.internal.ArteryRemoting;
 import org.uitto.node.internal.Remoting;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.pieces.MessageBatching;
+import org.uitto.platform.Platform;
 import org.uitto.reach.Lookout;
 import org.uitto.reach.Misaddressed;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftInput;
+import org.uitto.store.internal.snapshot.SnapshotDisk;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.tls.Certificates;
 import org.uitto.tls.internal.operator.OperatorAccess;
 import org.uitto.tls.internal.operator.OperatorGateway;
@@ -48,6 +53,8 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
     private final CriticalActorWatcher criticalActors;
     private final PluginWatcher pluginWatcher;
     private final ClusterEventLog clusterLog;
+    private final SnapshotDisk disk;
+    private final Map<GroupId, SnapshotFolders> folders = new ConcurrentHashMap<>();
     private final SecureRandom seeds = new SecureRandom();
 
     /**
@@ -69,6 +76,7 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
             criticalActors.add(system.systemActorOf(
                     OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
         }
+        this.disk = SnapshotDisk.of(system);
         this.remoting = new ArteryRemoting(system);
         this.pluginWatcher = new PluginWatcher(system, criticalActors);
         this.clusterLog = new ClusterEventLog(system, settings.raft().electionTimeoutMax());
@@ -167,5 +175,13 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
                 .orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/"
                         + EntityLayoutReader.class.getName() + ". Keep that file when you repackage Uitto."))
                 .read(system, entityType);
+    }
+
+    @Override
+    public SnapshotFolders snapshotFolders(GroupId group) {
+        return folders.computeIfAbsent(
+                group,
+                added -> new SnapshotFolders(
+                        disk, settings.node().orElseThrow(), group, Platform.of(system())::randomLong));
     }
 }

@@ -16,6 +16,7 @@ import org.uitto.log.GroupId;
 import org.uitto.node.ClusterClock;
 import org.uitto.node.internal.Remoting;
 import org.uitto.reach.Lookout;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
  * Everything that a node or client takes from its process: settings, clocks, randomness, network and top-level actors. Its disk is
@@ -42,6 +43,9 @@ public interface NodeEnvironment {
     int processorCount();
 
     Remoting remoting();
+
+    /** Returns the folders of the files that the snapshots of a group own; the same instance in every call. */
+    SnapshotFolders snapshotFolders(GroupId group);
 
     /** Returns the diagnosis of addresses that do not reply; empty if they cannot be probed. Called once. */
     Optional<Lookout> newReachabilityProbe(AdminClient admin);

@@ -234,7 +234,8 @@ final class ReplicaFactory {
                     version,
                     () -> contacts.isLeftOut(self),
                     removal::isStateless,
-                    proxies::of);
+                    proxies::of,
+                    environment.snapshotFolders(group));
             return instrumentation
                     .replica()
                     .apply(Replica.create(
@@ -267,7 +268,8 @@ final class ReplicaFactory {
                     observer().and(history.isPresent() ? history.get() : RoleObserver.NONE),
                     index -> history.map(check -> check.isCopied(index)).orElse(true),
                     inheritsState,
-                    () -> Math.min(settings.initialVersion(), clusterVersion.orElse(absence.version())));
+                    () -> Math.min(settings.initialVersion(), clusterVersion.orElse(absence.version())),
+                    environment.snapshotFolders(group));
             return instrumentation.raft().apply(Behaviors.setup(context -> {
                 hub.tell(new NodeHub.Hosted(group, context.getSelf()));
                 return setup.behaviorWithPermit(startPermitter, () -> awaitingStartPermit.remove(group));

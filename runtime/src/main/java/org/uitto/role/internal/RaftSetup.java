@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
  * The parameters and collaborators of one replica's Raft actor.
@@ -26,6 +27,7 @@ import org.uitto.log.NodeId;
  * @param isHistoryCopied see {@link org.uitto.core.NodeView#isHistoryCopied()}
  * @param inheritsState whether the state at index 0 comes from another group
  * @param initialVersion the highest protocol version that the group may start with if it is new; 0 until that is known
+ * @param folders the files of the snapshots
  */
 public record RaftSetup(
         GroupId group,
@@ -40,7 +42,8 @@ public record RaftSetup(
         RoleObserver observer,
         LongPredicate isHistoryCopied,
         boolean inheritsState,
-        IntSupplier initialVersion) {
+        IntSupplier initialVersion,
+        SnapshotFolders folders) {
 
     /** Returns a copy with an additional observer. */
     RaftSetup withObserver(RoleObserver other) {
@@ -57,7 +60,8 @@ public record RaftSetup(
                 observer.and(other),
                 isHistoryCopied,
                 inheritsState,
-                initialVersion);
+                initialVersion,
+                folders);
     }
 
     /** Returns a Raft actor that waits for a start permit from {@code permitter}, and then runs {@code onPermit}. */

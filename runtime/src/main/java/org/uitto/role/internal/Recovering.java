@@ -64,7 +64,9 @@ final class Recovering extends AbstractBehavior<RaftInput> {
         this.notices = context.messageAdapter(LogNotice.class, LogChanged::new);
         this.logStore = openLog();
         ActorRef<SnapshotNotice> snapshotNotices = context.messageAdapter(SnapshotNotice.class, SnapshotChanged::new);
-        this.snapshots = spawn(SnapshotStorage.props(snapshotStorageSetup(), snapshotNotices), PeerTransport.SNAPSHOTS);
+        this.snapshots = spawn(
+                SnapshotStorage.props(snapshotStorageSetup(), setup.folders()::ownedFiles, snapshotNotices),
+                PeerTransport.SNAPSHOTS);
     }
 
     private org.apache.pekko.actor.ActorRef openLog() {

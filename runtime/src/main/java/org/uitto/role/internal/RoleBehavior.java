@@ -199,7 +199,9 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         if ((isFirst || hasRestarted) && state instanceof RoleState.Leader) {
             node.setup.stateMachine().tell(new StateMachineNotification.PeerStarted());
         }
-        return isLateReply(message) ? this : decide(rules -> rules.onMessage(message));
+        boolean isDropped =
+                message instanceof PeerMessage.AppendEntries && node.snapshots().isLogFull();
+        return isDropped || isLateReply(message) ? this : decide(rules -> rules.onMessage(message));
     }
 
     /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */
@@ -251,7 +253,8 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     private Behavior<RaftInput> onSnapshot(SnapshotChanged changed) {
         SnapshotCoordinator snapshots = node.snapshots();
         if (changed.notice() instanceof Saved saved) {
-            Behavior<RaftInput> next = decide(rules -> rules.onSnapshotSaved(saved.snapshot()));
+            Behavior<RaftInput> next =
+                    decide(rules -> rules.onSnapshotSaved(saved.snapshot(), snapshots.maxBaseIndex()));
             snapshots.complete(saved);
             return next;
         } else if (changed.notice() instanceof Fetched fetched) {

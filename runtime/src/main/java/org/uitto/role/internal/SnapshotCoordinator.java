@@ -1,6 +1,8 @@
 package org.uitto.role.internal;
 
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.slf4j.Logger;
@@ -25,13 +27,17 @@ import org.uitto.role.internal.StateMachineNotification.StateReplaced;
 final class SnapshotCoordinator {
     private static final String SUPERSEDED = "a newer snapshot arrived from the leader meanwhile";
 
+    /** The most log that a transfer of files may keep in memory. */
+    private static final long MAX_TRANSFER_LOG_BYTES =
+            Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
+
     private final RaftSetup setup;
     private final Supplier<Logger> logger;
     private final ActorRef storage;
     private final LogView log;
 
-    /** The snapshot that is being fetched to replace a diverged state. */
-    private Optional<SnapshotInfo> replacesState = Optional.empty();
+    /** The snapshots that were offered to replace the state. The storage ignores offers while it fetches files. */
+    private final Set<SnapshotInfo> replacements = new HashSet<>();
 
     SnapshotCoordinator(RaftSetup setup, Supplier<Logger> logger, ActorRef storage, LogView log) {
         this.setup = setup;
@@ -73,18 +79,34 @@ final class SnapshotCoordinator {
         setup.stateMachine().tell(new SnapshotEnded(Optional.of(notSaved.reason())));
     }
 
+    /** Returns the index after which a peer needs the log when its transfer of files ends, unless that is too much to keep. */
+    long maxBaseIndex() {
+        return setup.folders().servedIndexes().stream()
+                .filter(index -> index >= log.indexBeforeBytes(log.last().index(), MAX_TRANSFER_LOG_BYTES))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns whether this node must accept no more entries: it fetches files for its state, and cannot compact its log until it has them. */
+    boolean isLogFull() {
+        return !replacements.isEmpty()
+                && setup.folders().fetchedIndex()
+                        < log.indexBeforeBytes(log.last().index(), MAX_TRANSFER_LOG_BYTES);
+    }
+
     void reportCurrent() {
         setup.stateMachine().tell(new SnapshotInUse(log.snapshot().map(StoredSnapshot::info)));
     }
 
     /** Fetches a snapshot that this node needs for its state but not for its log. */
     void fetchState(ReplaceState request) {
-        replacesState = Optional.of(request.snapshot());
+        replacements.add(request.snapshot());
+        setup.folders().distrustLocalFiles();
         tell(new SnapshotStorage.Fetch(request.snapshot(), request.source()));
     }
 
     boolean isStateReplacement(StoredSnapshot snapshot) {
-        return replacesState.filter(snapshot.info()::equals).isPresent();
+        return replacements.contains(snapshot.info());
     }
 
     /**
@@ -94,7 +116,9 @@ final class SnapshotCoordinator {
      */
     void complete(Fetched fetched, long commitIndex) {
         boolean replaces = isStateReplacement(fetched.snapshot());
-        replacesState = replaces ? Optional.empty() : replacesState;
+        if (replaces) {
+            replacements.clear();
+        }
         if (discardUnlessUsed(fetched.snapshot())) {
             return;
         }

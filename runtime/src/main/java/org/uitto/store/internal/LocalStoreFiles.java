@@ -83,6 +83,9 @@ public final class LocalStoreFiles implements StoreFiles {
 
     @Override
     public void sync(String folder) {
+        if (Files.notExists(resolve(folder))) {
+            return;
+        }
         list(folder).forEach(name -> run("fsync", folder + "/" + name, LocalStoreFiles::force));
         syncEntries(folder);
     }
@@ -108,6 +111,13 @@ public final class LocalStoreFiles implements StoreFiles {
     @Override
     public void delete(String path) {
         run("delete", path, LocalStoreFiles::deleteTree);
+    }
+
+    @Override
+    public long usableBytes() {
+        return root.toFile().getTotalSpace() == 0
+                ? Long.MAX_VALUE
+                : root.toFile().getUsableSpace();
     }
 
     private static boolean deleteTree(Path path) throws IOException {

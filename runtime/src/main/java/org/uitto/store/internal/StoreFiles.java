@@ -22,9 +22,14 @@ public interface StoreFiles {
     /** Adds a file of one folder to another, which is created if necessary, without copying it. */
     void link(String fromFolder, String name, String toFolder);
 
-    /** Makes a folder and its files durable. */
+    /** Makes a folder and its files durable, if it exists. */
     void sync(String folder);
 
     /** Deletes a file, or a folder with its contents, if it exists. */
     void delete(String path);
+
+    /** Returns the free space, or {@link Long#MAX_VALUE} if it is unknown. */
+    default long usableBytes() {
+        return Long.MAX_VALUE;
+    }
 }

@@ -42,6 +42,8 @@ import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
+import org.uitto.store.internal.snapshot.SnapshotDisk;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /** Runs node a of a group in virtual time on a scripted journal. The test acts as its peers. */
 final class NodeFixture implements AutoCloseable {
@@ -177,7 +179,8 @@ final class NodeFixture implements AutoCloseable {
                 },
                 index -> true,
                 inheritsState,
-                () -> ProtocolVersion.FIRST);
+                () -> ProtocolVersion.FIRST,
+                new SnapshotFolders(SnapshotDisk.none(), new NodeId("a"), new GroupId("g"), () -> 0));
         node = kit.spawn(setup.behavior());
         return this;
     }

@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.AgreedProtocolVersion;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
  * The parameters of a replica.
@@ -33,6 +34,7 @@ import org.uitto.role.internal.StateMachineNotification;
  * @param isNonMember whether this node is not, or no longer, a member, so that its state is stale
  * @param isStateless whether the replica loads no state, because this node was not a member when it started
  * @param proxies returns this node's proxy for any group
+ * @param folders the files of the snapshots
  */
 public record ReplicaSetup(
         NodeId self,
@@ -47,4 +49,5 @@ public record ReplicaSetup(
         AgreedProtocolVersion version,
         BooleanSupplier isNonMember,
         BooleanSupplier isStateless,
-        Function<GroupId, ActorRef<Object>> proxies) {}
+        Function<GroupId, ActorRef<Object>> proxies,
+        SnapshotFolders folders) {}

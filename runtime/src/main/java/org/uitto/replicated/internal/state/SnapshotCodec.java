@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
@@ -18,13 +19,15 @@ import org.uitto.log.EntryMetadata;
 import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.log.store.SnapshotDraft;
+import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.codec.ValueCodec.WrittenBy;
 import org.uitto.replicated.internal.session.Sessions;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
- * Encodes and decodes a snapshot. Layout: the {@link Sessions}; the state as {@link ValueCodec} writes any value,
+ * Encodes and decodes a snapshot. Layout: a {@link ManifestPrefix} if it owns files; the {@link Sessions}; the state as {@link ValueCodec} writes any value,
  * preceded by serializer id, manifest and length (4 bytes); the {@link EntryMetadata}. A state of 2 GiB or more has the
  * length -1, and its real length (8 bytes) follows the metadata. Not thread-safe.
  */
@@ -41,7 +44,16 @@ final class SnapshotCodec {
     /** The content of a snapshot. It never changes, so another thread can write it. */
     @SuppressWarnings("ArrayRecordComponent")
     // Never compared.
-    record Content(byte[] sessions, Object state) {}
+    record Content(byte[] sessions, Object state, Optional<SnapshotManifest> manifest) {
+        Content(byte[] sessions, Object state) {
+            this(sessions, state, Optional.empty());
+        }
+
+        /** Returns the content of a snapshot that owns files, which needs protocol version 4. They must be durable. */
+        Content withManifest(SnapshotManifest files) {
+            return new Content(sessions, state, Optional.of(files));
+        }
+    }
 
     /**
      * Writes the whole snapshot to {@code draft}, blocking at the speed of the disk.
@@ -76,6 +88,7 @@ final class SnapshotCodec {
     private byte[] header(Content content, long stateBytes) throws CodecException {
         WrittenBy writer = codec.writerOf(content.state());
         Output header = new Output(content.sessions().length + 64, -1);
+        content.manifest().ifPresent(manifest -> header.writeBytes(manifest.toPrefix()));
         header.writeBytes(content.sessions());
         header.writeInt(writer.serializerId());
         header.writeString(writer.manifest());
@@ -89,13 +102,14 @@ final class SnapshotCodec {
      * @throws UncheckedIOException if the disk fails
      */
     Opened open(SnapshotBytes bytes) throws CodecException {
-        Input header = new Input(bytes.from(0), HEADER_BUFFER_BYTES);
+        ManifestPrefix prefix = readPrefix(bytes);
+        Input header = new Input(bytes.from(prefix.lengthBytes()), HEADER_BUFFER_BYTES);
         Sessions sessions = Sessions.read(header);
         int serializerId = header.readInt();
         String manifest = header.readString();
         WrittenBy writer = new WrittenBy(serializerId, manifest == null ? "" : manifest);
         long stateBytes = header.readInt();
-        long begin = header.total();
+        long begin = prefix.lengthBytes() + header.total();
         long end = bytes.lengthBytes();
         if (stateBytes == LENGTH_AT_THE_END && end - begin > Integer.MAX_VALUE) {
             end -= Long.BYTES;
@@ -113,10 +127,18 @@ final class SnapshotCodec {
                     EntryMetadata.ofBytes(metadata, 0, metadata.length),
                     writer,
                     bytes.from(begin),
-                    stateBytes);
+                    stateBytes,
+                    prefix.manifest().map(SnapshotManifest::ofBytes));
         } catch (IllegalArgumentException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static ManifestPrefix readPrefix(SnapshotBytes bytes) {
+        ManifestPrefix prefix = new ManifestPrefix();
+        byte[] header = read(bytes, 0, prefix.missingBytes());
+        prefix.add(ByteString.fromArrayUnsafe(header));
+        return prefix.add(ByteString.fromArrayUnsafe(read(bytes, header.length, prefix.missingBytes())));
     }
 
     private static byte[] read(SnapshotBytes bytes, long offset, int count) {
@@ -128,7 +150,13 @@ final class SnapshotCodec {
     }
 
     /** A snapshot whose state has not been read yet. */
-    record Opened(Sessions sessions, EntryMetadata metadata, WrittenBy writer, InputStream state, long stateBytes) {
+    record Opened(
+            Sessions sessions,
+            EntryMetadata metadata,
+            WrittenBy writer,
+            InputStream state,
+            long stateBytes,
+            Optional<SnapshotManifest> manifest) {
         /** Returns a snapshot that runs {@code action} before each read of a block of its state. */
         Opened beforeEachRead(Runnable action) {
             InputStream observed = new FilterInputStream(state) {
@@ -138,7 +166,7 @@ final class SnapshotCodec {
                     return super.read(array, offset, length);
                 }
             };
-            return new Opened(sessions, metadata, writer, observed, stateBytes);
+            return new Opened(sessions, metadata, writer, observed, stateBytes, manifest);
         }
     }
 

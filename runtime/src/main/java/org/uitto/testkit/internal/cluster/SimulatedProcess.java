@@ -1,6 +1,8 @@
 package org.uitto.testkit.internal.cluster;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
@@ -28,8 +30,11 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.node.ClusterClock;
 import org.uitto.node.internal.Remoting;
+import org.uitto.platform.Platform;
 import org.uitto.reach.Lookout;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.store.internal.snapshot.SnapshotDisk;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulatedNode;
 import org.uitto.testkit.internal.support.LogSilencer;
@@ -38,6 +43,7 @@ import org.uitto.testkit.internal.support.LogSilencer;
 public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     private record Watch(ActorRef<?> actor, Runnable onTerminated) {}
 
+    private final Map<GroupId, SnapshotFolders> folders = new HashMap<>();
     private final SimulatedCluster cluster;
     private final SimulatedNode node;
     private final int incarnation;
@@ -217,5 +223,16 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     @Override
     public String toString() {
         return root.path().name();
+    }
+
+    @Override
+    public SnapshotFolders snapshotFolders(GroupId group) {
+        return folders.computeIfAbsent(
+                group,
+                added -> new SnapshotFolders(
+                        SnapshotDisk.none(),
+                        settings().node().orElseThrow(),
+                        group,
+                        Platform.of(system())::randomLong));
     }
 }

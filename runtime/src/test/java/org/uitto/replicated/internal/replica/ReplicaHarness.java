@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
+import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
@@ -51,6 +52,8 @@ import org.uitto.role.internal.StateMachineNotification;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
 import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.store.internal.snapshot.SnapshotDisk;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /** Runs one replica of {@link Words}. The test acts as the Raft layer below it and as the proxies above it. */
 public final class ReplicaHarness implements AutoCloseable {
@@ -116,7 +119,8 @@ public final class ReplicaHarness implements AutoCloseable {
                 new AgreedProtocolVersion(() -> {}),
                 () -> false,
                 () -> false,
-                group -> kit.system().ignoreRef());
+                group -> kit.system().ignoreRef(),
+                new SnapshotFolders(SnapshotDisk.none(), new NodeId("a"), new GroupId("g"), () -> 0));
         this.replica = kit.spawn(Replica.create(parts, new Words(signals)));
         this.notices = given.get(60, TimeUnit.SECONDS);
         SessionEntry opening = new SessionEntry(TIME_MILLIS, 60_000, 10);

@@ -30,9 +30,14 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
      * @throws UnusableBackupException if a file is missing, incomplete or corrupt
      */
     public static BackupChain endingWith(Path newest) throws IOException {
+        return endingWith(newest, new ChainFiles());
+    }
+
+    /** Also adds each backup to {@code index}. */
+    static BackupChain endingWith(Path newest, ChainFiles index) throws IOException {
         List<Path> files = new ArrayList<>(List.of(newest));
-        List<BackupSummary> summaries = new ArrayList<>(List.of(BackupSummary.of(newest)));
-        while (needsEarlierBackup(summaries)) {
+        List<BackupSummary> summaries = new ArrayList<>(List.of(index.read(newest)));
+        while (needsEarlierBackup(summaries) || !index.isComplete()) {
             BackupSummary later = summaries.get(summaries.size() - 1);
             Path file = files.get(files.size() - 1);
             Optional<BackupLabel.Before> before = later.label().before();
@@ -45,8 +50,8 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
                 throw new UnusableBackupException(file + " is an incremental backup, and its base backup is missing: "
                         + earlier + ". Put it into the same folder.");
             }
-            BackupSummary found = BackupSummary.of(earlier);
-            if (found.label().id() != before.get().id()) {
+            BackupSummary found = index.read(earlier);
+            if (found.label().id() != before.get().id() || files.contains(earlier)) {
                 throw new UnusableBackupException(
                         earlier + " is not the base backup of " + file + ". Put the right one into the same folder.");
             }

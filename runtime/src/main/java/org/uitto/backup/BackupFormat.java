@@ -20,6 +20,9 @@ import org.uitto.log.GroupId;
  * <p>The event history of a group follows its {@link #GROUP_END}: a {@link #GROUP} with the name {@link #historyName},
  * then one {@link #CHUNK} for each page of events, and no {@link #GROUP_END}. Version 0.2 skips such a section, so it
  * can still restore the rest.
+ *
+ * <p>The files that the snapshots own follow the last group, each as a {@link #FILE} and its {@link #FILE_CHUNK}s. An incremental backup
+ * omits those that its base backups contain.
  */
 final class BackupFormat {
     static final byte[] MAGIC = {'U', 'i', 't', 't', 'o', 'B', 'a', 'k'};
@@ -46,6 +49,12 @@ final class BackupFormat {
 
     /** The number of groups (4 bytes). In a partial backup, the names of the missing groups follow, one in each line. */
     static final byte END = 7;
+
+    /** See {@link GroupFile}. */
+    static final byte FILE = 8;
+
+    /** The next chunk of that file. */
+    static final byte FILE_CHUNK = 9;
 
     static final int RECORD_HEADER_BYTES = 5;
     static final int CHECKSUM_BYTES = 4;

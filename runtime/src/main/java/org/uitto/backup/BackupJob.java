@@ -18,6 +18,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupSummary.Contents;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
@@ -26,16 +28,20 @@ import org.uitto.platform.Platform;
 /** Writes one backup to a file, one group at a time. Blocks its thread. */
 final class BackupJob {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final int MAX_FILE_ATTEMPTS = 3;
 
     private final BackupCluster backupCluster;
+    private final ActorSystem<?> system;
     private final Platform platform;
     private final Backups.Wanted request;
+    private final ChainFiles baseFiles = new ChainFiles();
     private final Set<String> fullInstead = new LinkedHashSet<>();
     private final Map<String, String> failed = new TreeMap<>();
     private final Set<String> unresponsive = new TreeSet<>();
 
-    BackupJob(Platform platform, BackupCluster backupCluster, Backups.Wanted request) {
-        this.platform = platform;
+    BackupJob(ActorSystem<?> system, BackupCluster backupCluster, Backups.Wanted request) {
+        this.system = system;
+        this.platform = Platform.of(system);
         this.backupCluster = backupCluster;
         this.request = request;
     }
@@ -55,9 +61,9 @@ final class BackupJob {
                         earlier.summary().label().id(),
                         Objects.requireNonNull(request.since().get().getFileName())
                                 .toString())));
-        before.ifPresent(earlier -> reportMissingGroups(earlier, groups));
+
         try (BackupWriter writer = BackupWriter.create(file, label)) {
-            writeAll(writer, groups, before);
+            writeGroupsAndFiles(writer, groups, before);
             if (writer.mark().groups() == 0) {
                 throw new UnusableBackupException(
                         failed.isEmpty()
@@ -70,13 +76,40 @@ final class BackupJob {
         }
     }
 
+    /** Starts over if a node fails while its files are being copied, because no other node has the same snapshot. */
+    private void writeGroupsAndFiles(BackupWriter writer, Collection<GroupId> groups, Optional<Contents> before)
+            throws IOException {
+        SnapshotFileCopier files = new SnapshotFileCopier(platform, backupCluster, request.timeout(), baseFiles);
+        BackupWriter.Mark start = writer.mark();
+        Cancellable renewal = files.renewLeases(system, writer);
+        try {
+            for (int attempt = 1; ; attempt++) {
+                before.ifPresent(earlier -> reportMissingGroups(earlier, groups));
+                writeAll(writer, groups, before);
+                try {
+                    fullInstead.removeAll(files.copyAll(writer));
+                    return;
+                } catch (UnusableBackupException e) {
+                    if (attempt == MAX_FILE_ATTEMPTS) {
+                        throw e;
+                    }
+                    writer.truncateTo(start);
+                    failed.clear();
+                    fullInstead.clear();
+                }
+            }
+        } finally {
+            renewal.cancel();
+        }
+    }
+
     /** Returns the cluster name, as reported by the first group that has a leader. */
     private String clusterName(Collection<GroupId> groups) throws IOException {
         Optional<UnusableBackupException> first = Optional.empty();
         for (GroupId group : groups) {
             try {
                 return new SnapshotAndLogCopier(platform, backupCluster, group, request.timeout(), unresponsive)
-                        .source(false)
+                        .source(false, Optional.empty())
                         .extent()
                         .cluster();
             } catch (UnusableBackupException e) {
@@ -139,8 +172,8 @@ final class BackupJob {
             throw new UnusableBackupException(request.file() + " cannot be incremental to " + since
                     + ": both files must be in the same folder, because a restore needs both.");
         }
-        BackupChain.endingWith(since); // A backup on top of an incomplete chain could never be restored.
-        Contents earlier = BackupSummary.contentsOf(since);
+        BackupChain.endingWith(since, baseFiles); // A backup on top of an incomplete chain could never be restored.
+        Contents earlier = baseFiles.newest();
         if (!earlier.summary().label().cluster().equals(clusterName)) {
             throw new UnusableBackupException(since + " is a backup of cluster \""
                     + earlier.summary().label().cluster() + "\", but this cluster is \"" + clusterName
@@ -188,7 +221,8 @@ final class BackupJob {
         SnapshotAndLogCopier copy =
                 new SnapshotAndLogCopier(platform, backupCluster, group, request.timeout(), unresponsive);
         for (int attempt = 1; ; attempt++) {
-            BackupSourceSelector.Source source = copy.source(needsSnapshot);
+            BackupSourceSelector.Source source =
+                    copy.source(needsSnapshot, attempt == 1 ? baseFiles.sourceOf(group) : Optional.empty());
             boolean isIncremental = earlier.isPresent()
                     && copy.reachesBackTo(
                             source, earlier.get().last(), earlier.get().configuration());

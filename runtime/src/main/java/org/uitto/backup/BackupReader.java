@@ -21,6 +21,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.SnapshotInfo;
+import org.uitto.store.internal.snapshot.FileChecksum;
 
 /** Reads a file in {@link BackupFormat} sequentially, and verifies each record's checksum before using it. */
 final class BackupReader {
@@ -44,6 +45,11 @@ final class BackupReader {
         /** Receives the next page of the event history of the group that has ended last. */
         default void history(EventPage page) throws IOException {}
 
+        /** Starts a snapshot file. Its name is untrusted unless a manifest lists it. */
+        default void file(GroupFile file) {}
+
+        default void fileChunk(byte[] bytes) {}
+
         /** Receives the names of the groups that could not be copied. */
         default void missing(List<String> groups) {}
     }
@@ -56,6 +62,9 @@ final class BackupReader {
     private int groups;
     private @Nullable GroupId historyName;
     private boolean isInHistory;
+
+    /** The checksum of the snapshot file that is being read. */
+    private @Nullable FileChecksum fileSum;
 
     private BackupReader(Path file, DataInputStream input, Visitor visitor) {
         this.file = file;
@@ -148,6 +157,9 @@ final class BackupReader {
         if ((kind == BackupFormat.LABEL) != (records == 0)) {
             throw new IllegalArgumentException("the label record is missing or misplaced.");
         }
+        if (dispatchFile(kind, body)) {
+            return false;
+        }
         switch (kind) {
             case BackupFormat.LABEL -> {
                 BackupLabel label = BackupLabel.ofBytes(body);
@@ -188,5 +200,23 @@ final class BackupReader {
             default -> throw new IllegalArgumentException("unknown record kind " + kind + ".");
         }
         return false;
+    }
+
+    /** Passes a record to the visitor if it is part of a snapshot file, and verifies each file at its end. */
+    private boolean dispatchFile(byte kind, byte[] body) throws IOException {
+        if (kind == BackupFormat.FILE_CHUNK && fileSum != null) {
+            fileSum.add(body);
+            visitor.fileChunk(body);
+            return true;
+        } else if (fileSum != null && !fileSum.matches()) {
+            throw new IllegalArgumentException("the length or checksum of a snapshot file does not match.");
+        }
+        fileSum = null;
+        if (kind == BackupFormat.FILE) {
+            GroupFile next = GroupFile.ofBytes(body);
+            fileSum = new FileChecksum(next.file());
+            visitor.file(next);
+        }
+        return kind == BackupFormat.FILE;
     }
 }

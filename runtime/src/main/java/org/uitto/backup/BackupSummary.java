@@ -4,18 +4,24 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.SnapshotInfo;
+import org.uitto.log.store.internal.ManifestPrefix;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
  * A summary of the contents of a backup file.
@@ -54,11 +60,20 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
     static Contents contentsOf(Path file) throws IOException {
         SummaryCollector collector = new SummaryCollector();
         BackupReader.read(file, collector);
-        return new Contents(collector.summary(), Map.copyOf(collector.endings));
+        return new Contents(collector.summary(), Map.copyOf(collector.endings), collector.manifests, collector.files);
     }
 
-    /** A summary with the additional data that an incremental backup needs. */
-    record Contents(BackupSummary summary, Map<GroupId, Ending> endings) {
+    /**
+     * A summary with the additional data that an incremental backup needs.
+     *
+     * @param manifests those of the snapshots that own files
+     * @param files the snapshot files that this backup contains itself
+     */
+    record Contents(
+            BackupSummary summary,
+            Map<GroupId, Ending> endings,
+            Map<GroupId, SnapshotManifest> manifests,
+            Set<GroupFile> files) {
         Optional<Ending> endingOf(GroupId group) {
             return Optional.ofNullable(endings.get(group));
         }
@@ -74,11 +89,14 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
     private static final class SummaryCollector implements BackupReader.Visitor {
         final Map<String, GroupBackup> groups = new LinkedHashMap<>();
         final Map<GroupId, Ending> endings = new LinkedHashMap<>();
+        final Map<GroupId, SnapshotManifest> manifests = new HashMap<>();
+        final Set<GroupFile> files = new HashSet<>();
         BackupLabel label = new BackupLabel(0, "", Instant.EPOCH, Optional.empty());
 
         private @Nullable GroupSectionHeader group;
         private @Nullable SnapshotInfo snapshot;
         private CRC32C sum = new CRC32C();
+        private ManifestPrefix prefix = new ManifestPrefix();
         private long chunkBytes;
         private LogPosition last = LogPosition.ZERO;
         private long entryCount;
@@ -104,6 +122,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
             group = found;
             snapshot = null;
             sum = new CRC32C();
+            prefix = new ManifestPrefix();
             chunkBytes = 0;
             last = found.after();
             entryCount = 0;
@@ -130,7 +149,13 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         @Override
         public void chunk(byte[] bytes) {
             sum.update(bytes);
+            prefix.add(ByteString.fromArrayUnsafe(bytes));
             chunkBytes += bytes.length;
+        }
+
+        @Override
+        public void file(GroupFile file) {
+            files.add(file);
         }
 
         @Override
@@ -146,6 +171,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                     "the snapshot's length or checksum does not match");
             check(last.equals(end), "the last entries are missing");
             endings.put(found.group(), new Ending(end, found.configuration()));
+            Optional<SnapshotManifest> manifest = prefix.manifest().map(SnapshotManifest::ofBytes);
+            manifest.ifPresent(owned -> manifests.put(found.group(), owned));
             TreeSet<String> voters = new TreeSet<>();
             found.configuration().voters().forEach(voter -> voters.add(voter.value()));
             groups.put(
@@ -156,7 +183,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                             voters,
                             Optional.of(found.after()).filter(after -> !found.isFull()),
                             end,
-                            chunkBytes,
+                            chunkBytes
+                                    + manifest.map(SnapshotManifest::sizeBytes).orElse(0L),
                             entryCount,
                             entryBytes));
         }

@@ -8,6 +8,9 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
@@ -25,6 +28,10 @@ final class BackupWriter implements Closeable {
     private final PartialBackupFile file;
     private final FileChannel channel;
     private final GroupId historyName;
+
+    /** The snapshots that own files, by the number of records up to their end. */
+    private final NavigableMap<Long, SnapshotFileCopier.Owner> fileOwners = new ConcurrentSkipListMap<>();
+
     private boolean isInHistory;
     private long records;
     private long syncedBytes;
@@ -98,6 +105,16 @@ final class BackupWriter implements Closeable {
         record(BackupFormat.CHUNK, page.toBytes());
     }
 
+    /** Records that the snapshot that was just written owns files, which must be written before {@link #finish}. */
+    void addFileOwner(SnapshotFileCopier.Owner owner) {
+        fileOwners.put(records, owner);
+    }
+
+    /** Returns the snapshots in the file that own files. Thread-safe. */
+    List<SnapshotFileCopier.Owner> fileOwners() {
+        return List.copyOf(fileOwners.values());
+    }
+
     Mark mark() throws IOException {
         return new Mark(channel.position(), records, groups);
     }
@@ -107,6 +124,7 @@ final class BackupWriter implements Closeable {
         channel.truncate(mark.position());
         channel.position(mark.position());
         records = mark.records();
+        fileOwners.tailMap(records, false).clear();
         groups = mark.groups();
         syncedBytes = Math.min(syncedBytes, mark.position());
     }

@@ -13,19 +13,18 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.platform.Platform;
 
 /** Creates backups of a running cluster, from any actor system that can reach it. Thread-safe. */
 public final class Backups {
     private final BackupCluster cluster;
-    private final Platform platform;
+    private final ActorSystem<?> system;
     private final Executor executor;
 
     /** Internal API: use {@link org.uitto.Operations#backups()}. */
     @InternalApi
     public Backups(ActorSystem<?> system, BackupCluster cluster) {
         this.cluster = cluster;
-        this.platform = Platform.of(system);
+        this.system = system;
         this.executor = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
@@ -57,7 +56,7 @@ public final class Backups {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return new BackupJob(platform, cluster, wanted).run();
+                        return new BackupJob(system, cluster, wanted).run();
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

@@ -12,7 +12,7 @@ import org.uitto.log.LogPosition;
  * @param voters the ids of the group's voters
  * @param after the last position of the base backup; empty for a full backup
  * @param last the position of the last entry; everything committed up to it is in the backup
- * @param snapshotBytes the size of the snapshot; 0 if the entries go back to the start of the log or to the base backup
+ * @param snapshotBytes the size of the snapshot, with all files that it owns; 0 if the entries go back to the start of the log or to the base backup
  * @param entryCount the number of log entries after the snapshot
  * @param entryBytes the total size of these entries
  */

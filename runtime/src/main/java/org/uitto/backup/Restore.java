@@ -10,9 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
@@ -27,6 +30,11 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.DataAtRest;
 import org.uitto.platform.Platform;
 import org.uitto.settings.DatabaseSettings;
+import org.uitto.store.internal.StoreException;
+import org.uitto.store.internal.StoreFiles;
+import org.uitto.store.internal.StoreSettings;
+import org.uitto.store.internal.snapshot.SnapshotDisk;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
  * Bootstraps a new cluster from a backup. The data is restored on the first node; the others start empty and replicate
@@ -97,7 +105,14 @@ public final class Restore {
     /** Writes the data through the journal and the snapshot store of {@code system}. For the simulation only. */
     @InternalApi
     public static void through(ActorSystem<?> system, Config node, BackupChain backup) throws IOException {
-        new Restore(node, backup, RestoreChoice.USUAL).write(system);
+        through(system, node, backup, SnapshotDisk.none().files());
+    }
+
+    /** Also writes the files of snapshots, to {@code files}. For the simulation only. */
+    @InternalApi
+    public static void through(ActorSystem<?> system, Config node, BackupChain backup, Supplier<StoreFiles> files)
+            throws IOException {
+        new Restore(node, backup, RestoreChoice.USUAL).write(system, files);
     }
 
     private Restored run() throws IOException {
@@ -126,14 +141,14 @@ public final class Restore {
     private void write(NodeFolders folders) throws IOException {
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "uitto-restore", settings(folders));
         try {
-            write(system);
+            write(system, () -> StoreSettings.of(node).checkpoints());
         } finally {
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().join();
         }
     }
 
-    private void write(ActorSystem<?> system) throws IOException {
+    private void write(ActorSystem<?> system, Supplier<StoreFiles> files) throws IOException {
         RestoringVisitor visitor = new RestoringVisitor(system);
         try {
             Map<String, Integer> fullBackupIndexes = new HashMap<>(backup.fullBackupIndexes());
@@ -145,7 +160,10 @@ public final class Restore {
                 visitor.begin(fullBackupIndexes, fileIndex);
                 BackupReader.read(backup.files().get(fileIndex), visitor);
             }
-        } catch (IllegalStateException | CompletionException e) {
+            if (!visitor.manifests.isEmpty()) {
+                new SnapshotFileRestore(files.get()).restore(backup, self, visitor.manifests);
+            }
+        } catch (IllegalStateException | CompletionException | StoreException | ConfigurationException e) {
             throw new UnusableBackupException("Cannot write the data of node " + self + ": " + e.getMessage(), e);
         }
     }
@@ -180,6 +198,7 @@ public final class Restore {
     private final class RestoringVisitor implements BackupReader.Visitor {
         private final ActorSystem<?> system;
         private final Map<GroupId, RestoreWriter> writers = new HashMap<>();
+        private final Map<GroupId, SnapshotManifest> manifests = new TreeMap<>();
         private Map<String, Integer> fullBackupIndexes = Collections.emptyMap();
         private int fileIndex;
         private @Nullable GroupId group;
@@ -255,6 +274,10 @@ public final class Restore {
                 if (fileIndex == backup.files().size() - 1 && group != null) {
                     writer.finish(choice.skipped());
                     writers.remove(group);
+                    Optional<SnapshotManifest> manifest = writer.manifest();
+                    if (manifest.isPresent()) {
+                        manifests.put(group, manifest.get());
+                    }
                 }
             }
         }

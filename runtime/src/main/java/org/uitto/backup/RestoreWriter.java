@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
@@ -26,7 +27,9 @@ import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogRewriter;
 import org.uitto.log.store.DataAtRest;
+import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.platform.Platform;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
  * Writes a group's backup as the data of one node, which bootstraps a new group with a new identity and new members.
@@ -45,6 +48,7 @@ final class RestoreWriter {
     private final int partBytes;
     private Configuration members;
     private final Set<StorageId> formerStorages = new HashSet<>();
+    private final ManifestPrefix prefix = new ManifestPrefix();
     private List<EntryBatch> buffered = new ArrayList<>();
     private long bufferedBytes;
     private LogPosition last = LogPosition.ZERO;
@@ -95,9 +99,15 @@ final class RestoreWriter {
     }
 
     void chunk(byte[] bytes) {
+        prefix.add(ByteString.fromArrayUnsafe(bytes));
         flush();
         Objects.requireNonNull(state, "The backup has a snapshot chunk before the start of a snapshot")
                 .add(bytes);
+    }
+
+    /** Returns the files that the snapshot owns, which the caller must restore. */
+    Optional<SnapshotManifest> manifest() {
+        return prefix.manifest().map(SnapshotManifest::ofBytes);
     }
 
     /** Flushes the group's data from the current file. */

@@ -11,8 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.util.ByteString;
 import org.uitto.backup.BackupSourceSelector.Source;
 import org.uitto.backup.KeeperMessage.Entries;
 import org.uitto.backup.KeeperMessage.Extent;
@@ -28,7 +30,9 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.SnapshotInfo;
+import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.platform.Platform;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**
@@ -83,8 +87,9 @@ final class SnapshotAndLogCopier {
      * the leader.
      *
      * @param needsSnapshot whether the log alone is not enough, because the group did not start with an empty state
+     * @param preferred the node whose snapshot files the base backup has
      */
-    Source source(boolean needsSnapshot) throws IOException {
+    Source source(boolean needsSnapshot, Optional<String> preferred) throws IOException {
         long committed;
         try {
             committed = platform.join(cluster.committedIndex(group));
@@ -94,6 +99,9 @@ final class SnapshotAndLogCopier {
                             + ". If a majority of its nodes is lost, see \"recover\".",
                     e);
         }
+        long preferredUntilNanos = platform.nanoTime() + timeout.toNanos() / 2;
+        Predicate<Source> isPreferred = reply -> reply.extent().sound()
+                && preferred.equals(Optional.of(reply.extent().node()));
         long deadlineNanos = platform.nanoTime() + timeout.toNanos();
         while (true) {
             List<Source> replies = replies();
@@ -101,9 +109,12 @@ final class SnapshotAndLogCopier {
             Optional<Source> best = current.stream()
                     .filter(reply -> reply.extent().sound() && reply.extent().commitIndex() >= committed)
                     .filter(reply -> !needsSnapshot || reply.snapshot().isPresent())
-                    .max(Comparator.comparing((Source reply) -> !reply.extent().leads())
+                    .max(Comparator.<Source, Boolean>comparing(isPreferred::test)
+                            .thenComparing(reply -> !reply.extent().leads())
                             .thenComparing(reply -> reply.extent().commitIndex()));
-            if (best.isPresent()) {
+            boolean awaitsPreferred = platform.nanoTime() < preferredUntilNanos
+                    && current.stream().anyMatch(isPreferred);
+            if (best.isPresent() && (isPreferred.test(best.get()) || !awaitsPreferred)) {
                 intact =
                         current.stream().filter(reply -> reply.extent().sound()).toList();
                 return best.get();
@@ -265,6 +276,7 @@ final class SnapshotAndLogCopier {
 
     private boolean writeSnapshot(BackupWriter writer, Source source, SnapshotInfo snapshot) throws IOException {
         byte[] name = BackupLayout.ofSnapshot(snapshot);
+        ManifestPrefix prefix = new ManifestPrefix();
         long offset = 0;
         long throttleUntilNanos = platform.nanoTime() + THROTTLE_DURATION_NANOS;
         while (offset < snapshot.lengthBytes()) {
@@ -274,11 +286,16 @@ final class SnapshotAndLogCopier {
                 return false;
             }
             writer.record(BackupFormat.CHUNK, bytes);
+            prefix.add(ByteString.fromArrayUnsafe(bytes));
             offset += bytes.length;
             if (platform.nanoTime() - throttleUntilNanos < 0) {
                 throttle(startNanos);
             }
         }
+        prefix.manifest()
+                .map(SnapshotManifest::ofBytes)
+                .ifPresent(manifest ->
+                        writer.addFileOwner(new SnapshotFileCopier.Owner(group, source.contact(), snapshot, manifest)));
         return true;
     }
 }

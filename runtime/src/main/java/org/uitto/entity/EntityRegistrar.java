@@ -3,6 +3,7 @@ package org.uitto.entity;
 import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.storage.CheckpointedEntities;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityRecordWithTimers;
@@ -50,6 +51,7 @@ public final class EntityRegistrar implements KryoRegistrar {
                 EntitiesSerializer.NUMBERED_EVENT,
                 new NumberedEventSerializer(registrations.limits()));
         registrations.register(ImportedState.class, 239);
+        registrations.register(CheckpointedEntities.class, 560, new CheckpointedEntities.Serializer());
         registrations.register(Split.class, 480, new SplitSerializer(registrations.limits()));
         registrations.register(GroupLayout.class, 481);
         registrations.register(SplitCommand.GetLayout.class, 482);

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -141,9 +142,23 @@ public final class SimulatedEntityType<Command> {
         return Optional.ofNullable(((EntityTable) state).range()).map(range -> range.toGroup(key));
     }
 
+    /** Returns the committed state of a replica as a value on the heap, which the methods below need. Checks the indexes of a disk store. */
+    public static Entities onHeap(Entities state) {
+        EntityTable table = (EntityTable) state;
+        EntityTable copy = table.onHeap();
+        List<?> timers = table.nextTimers(Integer.MAX_VALUE);
+        if (copy.count() != table.count() || !copy.nextTimers(timers.size()).equals(timers)) {
+            throw new AssertionError("A store has " + copy + " and the timers " + copy.nextTimers(Integer.MAX_VALUE)
+                    + ", but its indexes " + table + " and " + timers);
+        }
+        return copy;
+    }
+
     /** Returns whether the state of a replica schedules a timer for an entity. */
     public static boolean hasTimer(String entityId, Entities state) {
-        return ((EntityTable) state).timers().anyMatch(timer -> timer.entityId().equals(entityId));
+        return ((EntityTable) state)
+                .nextTimers(Integer.MAX_VALUE).stream()
+                        .anyMatch(timer -> timer.entityId().equals(entityId));
     }
 
     /** Returns the state of an entity in the state of a replica; empty if it has no such entity. */

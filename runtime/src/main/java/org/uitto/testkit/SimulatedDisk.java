@@ -20,6 +20,7 @@ import org.uitto.log.NodeId;
 import org.uitto.testkit.internal.support.DiskRequest;
 import org.uitto.testkit.internal.support.SimulatedCorruption;
 import org.uitto.testkit.internal.support.SimulatedJournalEvents;
+import org.uitto.testkit.internal.support.SimulatedStoreFiles;
 
 /**
  * The disk of one node, with everything that its actors have persisted. Requests are served in order. A sync makes all
@@ -35,6 +36,7 @@ public final class SimulatedDisk {
     private final SeededRandom random;
     private final Map<String, SimulatedJournalEvents> stored = new HashMap<>();
     private final Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots = new HashMap<>();
+    private final SimulatedStoreFiles storeFiles = new SimulatedStoreFiles();
     private final Set<String> corruptIds = new HashSet<>();
     private List<DiskRequest<?>> queued = new ArrayList<>();
     private List<DiskRequest<?>> syncing = new ArrayList<>();
@@ -139,6 +141,7 @@ public final class SimulatedDisk {
         stored.clear();
         snapshots.clear();
         corruptIds.clear();
+        storeFiles.byPath().clear();
     }
 
     /** Corrupts all persistence ids that have events now. Others can still be written and read. */
@@ -163,13 +166,14 @@ public final class SimulatedDisk {
         stored.forEach((id, kept) -> events.put(id, kept.copy()));
         Map<String, NavigableMap<Long, SelectedSnapshot>> parts = new HashMap<>();
         snapshots.forEach((id, kept) -> parts.put(id, new java.util.TreeMap<>(kept)));
-        return new DiskCopy(events, parts);
+        return new DiskCopy(events, parts, Map.copyOf(storeFiles.byPath()));
     }
 
     /** Rolls the disk back to {@code copy}. The node must be down. */
     public void putBack(DiskCopy copy) {
         wipe();
         world.trace().add("put a copy back on disk of " + node);
+        storeFiles.byPath().putAll(copy.storeFiles);
         copy.events().forEach((id, kept) -> stored.put(id, kept.copy()));
         copy.snapshots().forEach((id, kept) -> snapshots.put(id, new java.util.TreeMap<>(kept)));
     }
@@ -178,10 +182,13 @@ public final class SimulatedDisk {
     public static final class DiskCopy {
         private final Map<String, SimulatedJournalEvents> events;
         private final Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots;
+        private final Map<String, byte[]> storeFiles;
 
         private DiskCopy(
                 Map<String, SimulatedJournalEvents> events,
-                Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots) {
+                Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots,
+                Map<String, byte[]> storeFiles) {
+            this.storeFiles = storeFiles;
             this.events = events;
             this.snapshots = snapshots;
         }
@@ -193,6 +200,16 @@ public final class SimulatedDisk {
         private Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots() {
             return snapshots;
         }
+    }
+
+    /** Returns the checkpoints of the disk store. */
+    public SimulatedStoreFiles storeFiles() {
+        return storeFiles;
+    }
+
+    /** Returns whether the disk is full or broken. */
+    public boolean rejectsWrites() {
+        return full || failing;
     }
 
     /** Returns the number of syncs, including failed ones. */
@@ -223,9 +240,11 @@ public final class SimulatedDisk {
         Stream<Object> parts = snapshots.values().stream()
                 .flatMap(each -> each.values().stream())
                 .map(SelectedSnapshot::snapshot);
-        return Stream.concat(events, parts)
-                .map(value -> new String(
-                        SerializationExtension.get(system).serialize(value).get(), StandardCharsets.ISO_8859_1))
+        Stream<byte[]> serialized = Stream.concat(events, parts)
+                .map(value ->
+                        SerializationExtension.get(system).serialize(value).get());
+        return Stream.concat(serialized, storeFiles.byPath().values().stream())
+                .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
                 .collect(Collectors.joining());
     }
 
@@ -269,6 +288,7 @@ public final class SimulatedDisk {
 
     /** Handles a crash of the node: keeps a prefix of the pending writes, and acknowledges none. */
     void crash() {
+        storeFiles.crash(random);
         if (syncDone != null) {
             syncDone.cancel();
             syncDone = null;

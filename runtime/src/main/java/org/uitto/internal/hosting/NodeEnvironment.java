@@ -17,6 +17,7 @@ import org.uitto.node.ClusterClock;
 import org.uitto.node.internal.Remoting;
 import org.uitto.reach.Lookout;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
+import org.uitto.store.internal.Stores;
 
 /**
  * Everything that a node or client takes from its process: settings, clocks, randomness, network and top-level actors. Its disk is
@@ -41,6 +42,11 @@ public interface NodeEnvironment {
     int nextIncarnation();
 
     int processorCount();
+
+    /** Returns the stores of entities. */
+    default Stores stores() {
+        return Stores.get(system());
+    }
 
     Remoting remoting();
 

@@ -231,6 +231,7 @@ final class ReplicaFactory {
                     environment.clock()::millis,
                     new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),
                     events.retention(group, contacts::all),
+                    environment.stores(),
                     version,
                     () -> contacts.isLeftOut(self),
                     removal::isStateless,

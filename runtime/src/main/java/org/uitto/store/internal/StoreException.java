@@ -1,6 +1,7 @@
 package org.uitto.store.internal;
 
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.StageFailures;
 
 /** A failure of a store or its files. It halts the replica, and must never be treated as an absent key or a failed command. */
 public final class StoreException extends RuntimeException {
@@ -25,5 +26,11 @@ public final class StoreException extends RuntimeException {
 
     public Kind kind() {
         return kind;
+    }
+
+    /** Returns the failure of a store operation, which may have completed a stage, as this type. */
+    public static StoreException of(Throwable failure) {
+        Throwable cause = StageFailures.causeOf(failure);
+        return cause instanceof StoreException known ? known : new StoreException(Kind.IO, cause.toString(), cause);
     }
 }

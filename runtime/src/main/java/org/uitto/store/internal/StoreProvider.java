@@ -3,6 +3,7 @@ package org.uitto.store.internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.slf4j.LoggerFactory;
 
 /** The stores of one node, which share a disk and a memory budget. Thread-safe. */
 public interface StoreProvider {
@@ -36,4 +37,14 @@ public interface StoreProvider {
 
     /** Closes all stores and waits for that. */
     default void close() {}
+
+    /** Returns the most heap that the changes of one group use before they are written. */
+    default long maxChangeBytes() {
+        return 16 << 20;
+    }
+
+    /** Reports a bug: a replica's own thread reads {@code subject} from disk, because that was not loaded first. */
+    default void onBlockingRead(String subject) {
+        LoggerFactory.getLogger(StoreProvider.class).debug("A replica waits for the disk to read {}", subject);
+    }
 }

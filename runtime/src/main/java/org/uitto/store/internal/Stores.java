@@ -59,9 +59,11 @@ public final class Stores implements Extension {
         return isDiskDefault || isDiskByType.containsValue(true);
     }
 
-    /** Replaces RocksDB, for a simulation. Must precede the first use. */
-    public void install(StoreProvider simulated) {
-        provider = simulated;
+    /** Creates the stores of a simulated node, which shares its actor system with others. */
+    public Stores(ActorSystem<?> system, boolean isOnDisk, StoreProvider simulated) {
+        this.system = system;
+        this.isDiskDefault = isOnDisk;
+        this.provider = simulated;
     }
 
     /** Returns the provider if it is in use. Does not block. */

@@ -272,8 +272,10 @@ final class Activations<Command> {
         }
         try {
             // The cache may have a state that was never committed.
-            EntityRecord record = entities.find(definition.key.sliceOf(activation.id), activation.id);
             if (activation.instance.handlesStop()) {
+                EntityRecord record = activation.evicted == null
+                        ? entities.find(definition.key.sliceOf(activation.id), activation.id)
+                        : null;
                 boolean isLastValid = !isOwned
                         || activation.evicted != null
                         || (last.isOf(record) && !activation.instance.behavior().hasChanges());

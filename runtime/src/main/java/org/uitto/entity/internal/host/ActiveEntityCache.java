@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -170,6 +171,11 @@ final class ActiveEntityCache<Command> {
 
     private EntityInstance<Command> newInstance(EntityActor<Command> actor) {
         return new EntityInstance<>(actor, behaviors.apply(actor), guard);
+    }
+
+    /** Returns a view of the pinned entities. */
+    Set<String> pinnedIds() {
+        return pinned.keySet();
     }
 
     private boolean isPinned(String id) {

@@ -78,7 +78,8 @@ final class EntityEventHandler<Command> {
         } else if (SplitHandler.isSplitEvent(event)) {
             return SplitHandler.apply(key, entities, event);
         } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased) {
-            return entities; // The entity was deleted before, or has moved.
+            return entities.purging(
+                    key.sliceOf(event.entityId()), event.entityId()); // It was deleted before, or has moved.
         }
         String id = event.entityId();
         int slice = key.sliceOf(id);
@@ -143,6 +144,7 @@ final class EntityEventHandler<Command> {
 
     private EntityTable without(EntityTable entities, int slice, String id, @Nullable EntityRecord record) {
         active.evict(id);
+        failures.onRemoved(id);
         return entities.without(slice, id, record);
     }
 

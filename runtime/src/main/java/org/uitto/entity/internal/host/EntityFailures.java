@@ -106,6 +106,11 @@ final class EntityFailures<Command> {
         return retry(entities, event.entityId(), record.with(retained(event)), false);
     }
 
+    /** Forgets a failed activation, because the state was deleted or replaced. */
+    void onRemoved(String id) {
+        notActivated.remove(id);
+    }
+
     /** Throws an {@link IllegalStateException} if the entity with {@code id} has failed. */
     void requireAvailable(EntityTable entities, String id) {
         if (entities.failedCount() > 0 && find(entities, id) instanceof FailedEntityRecord failed) {
@@ -121,12 +126,15 @@ final class EntityFailures<Command> {
     /** Returns {@code state}, which was read from a snapshot, after an attempt to recover its failed entities. */
     EntityTable restored(EntityTable state) {
         EntityTable entities = state;
-        for (String id : entities.failedIds(Integer.MAX_VALUE)) {
-            if (find(entities, id) instanceof FailedEntityRecord failed) {
-                entities = retry(entities, id, failed, true);
-            }
+        for (String id : state.failures().keySet()) {
+            entities = recovered(entities, id);
         }
         return entities;
+    }
+
+    /** Returns {@code entities} after an attempt to recover one, if it has failed. */
+    EntityTable recovered(EntityTable entities, String id) {
+        return find(entities, id) instanceof FailedEntityRecord failed ? retry(entities, id, failed, true) : entities;
     }
 
     /**
@@ -237,13 +245,11 @@ final class EntityFailures<Command> {
         }
         notActivated
                 .keySet()
-                .removeIf(id -> find(entities, id) == null || find(entities, id) instanceof FailedEntityRecord);
+                .removeIf(id -> entities.failures().containsKey(id)
+                        || !entities.rangeOrAll().contains(key.sliceOf(id))
+                        || (entities.isLoaded(id) && find(entities, id) == null));
         List<Failure> named = new ArrayList<>();
-        for (String id : entities.failedIds(FailedEntities.MAX_NAMED)) {
-            if (find(entities, id) instanceof FailedEntityRecord failed) {
-                named.add(failed.failure());
-            }
-        }
+        entities.failures().values().stream().limit(FailedEntities.MAX_NAMED).forEach(named::add);
         notActivated.values().stream()
                 .limit(FailedEntities.MAX_NAMED - (long) named.size())
                 .forEach(named::add);

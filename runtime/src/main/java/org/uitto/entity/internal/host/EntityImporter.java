@@ -34,7 +34,7 @@ final class EntityImporter<Command> {
     Effect<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch, boolean hasThirdVersion) {
         String id = batch.entityId();
         EntityRecord record = entities.findOwned(key, id);
-        ImportAnswer progress = ImportHandler.status(record, entities.imports().find(key.sliceOf(id), id), batch);
+        ImportAnswer progress = ImportHandler.status(record, entities.importOf(key.sliceOf(id), id), batch);
         if (!ImportHandler.isNext(batch, progress)) {
             return effects.reply(batch.replyTo(), progress);
         }

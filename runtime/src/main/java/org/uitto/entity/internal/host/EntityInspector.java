@@ -12,6 +12,7 @@ import org.uitto.entity.EntityTypeInfo;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.actor.UnsupportedBehaviorException;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -142,7 +143,7 @@ public final class EntityInspector<Command> {
         classes.addAll(hostedClasses);
         if (example == null) {
             try {
-                entities.page(0, EntityTypeKey.SLICES, Optional.empty(), 1)
+                entities.page(new PageQuery(0, EntityTypeKey.SLICES, Optional.empty(), 1))
                         .entityIds()
                         .forEach(id -> classes.addAll(classesOf(behaviors.apply(id))));
             } catch (Throwable e) {

@@ -24,7 +24,9 @@ import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.split.SplitHandler;
+import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.entity.internal.timers.EntityTimers;
 import org.uitto.kryo.KryoCodec;
@@ -66,6 +68,7 @@ final class EntityStateMachine<Command>
     private final EntityImporter<Command> importer;
     private final SplitHandler splits;
     private final ActiveEntityCache<Command> active;
+    private final EntityStore store;
 
     // Null in a test kit, which retains no events.
     private final @Nullable RebuildHandler<Command> rebuilds;
@@ -95,6 +98,7 @@ final class EntityStateMachine<Command>
                 guard,
                 definition.maxActiveCount);
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
+        this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active.pinnedIds()));
         this.events = new EntityEventHandler<>(key, codec, active);
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(
@@ -110,7 +114,12 @@ final class EntityStateMachine<Command>
 
     @Override
     public EntityTable emptyState() {
-        return definition.emptyState();
+        return store.emptyState(definition.emptyState());
+    }
+
+    @Override
+    public EntityStore store() {
+        return store;
     }
 
     @Override
@@ -197,8 +206,10 @@ final class EntityStateMachine<Command>
         }
         splits.requireUnsplit(entities);
         ListIds<Command> list = (ListIds<Command>) command;
-        int slice = list.after().map(key::sliceOf).orElse(0);
-        return effects.reply(list.replyTo(), entities.page(slice, EntityTypeKey.SLICES, list.after(), list.limit()));
+
+        return effects.reply(
+                list.replyTo(),
+                entities.page(PageQuery.of(key, entities, EntityTypeKey.SLICES, list.after(), list.limit())));
     }
 
     private Effect<EntityEvent, EntityTable> onErase(EntityTable entities, EntityCommand.Erase<Command> erase) {
@@ -213,6 +224,7 @@ final class EntityStateMachine<Command>
     @Override
     public EntityTable speculate(EntityTable entities, EntityEvent event) {
         EntityTable after = events.speculate(entities, event);
+        store.onProposed(event.entityId());
         if (rebuilds != null) {
             rebuilds.onProposed(event, after);
         }
@@ -267,16 +279,18 @@ final class EntityStateMachine<Command>
 
     @Override
     public EntityTable restore(Object snapshot) {
-        return events.failures().restored((EntityTable) snapshot);
+        EntityTable entities = (EntityTable) snapshot;
+        return entities.isOnDisk() ? entities : events.failures().restored(entities); // The store has tried that.
     }
 
     @Override
     public Optional<Checksum> checksum(EntityTable entities) {
         return entities.failedCount() == 0
-                ? Optional.of(definition
+                ? Optional.of(sessions -> definition
                         .inspector
                         .codeOf(definition.hostedClasses, entities)
-                        .of(context.system(), entities))
+                        .of(context.system(), entities)
+                        .compute(sessions))
                 : Optional.empty();
     }
 
@@ -369,7 +383,7 @@ final class EntityStateMachine<Command>
     }
 
     @Override
-    public Iterator<EntityCommand<Command>> timerCorrections(EntityTable entities) {
+    public Iterator<Optional<EntityCommand<Command>>> timerCorrections(EntityTable entities) {
         return timers.corrections(entities);
     }
 

@@ -112,7 +112,7 @@ public final class EntityRecovery<Command> {
     }
 
     private RecoveryPolicy policyFor(EntityTable entities, String id) {
-        if (policy == null && entities.find(key.sliceOf(id), id) != null) {
+        if (policy == null && entities.isLoaded(id) && entities.find(key.sliceOf(id), id) != null) {
             try {
                 observe(rebuilds.behaviors.apply(id));
             } catch (Throwable e) {

@@ -25,6 +25,7 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.entity.internal.storage.ImportOffset;
+import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
@@ -134,8 +135,7 @@ public final class RebuildHandler<Command> {
     public Effect<EntityEvent, EntityTable> handle(EntityTable entities, RebuildCommand<Command> command) {
         if (command instanceof Inspect<Command> query) {
             return effects.reply(
-                    query.replyTo(),
-                    inspections.handle(query, entities.findOwned(key, query.entityId()), appliedIndex));
+                    query.replyTo(), inspections.handle(query, recordOf(entities, query.entityId()), appliedIndex));
         } else if (!context.hasFourthVersion()) {
             throw new IllegalStateException("A rebuild needs protocol version 4 in group "
                     + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
@@ -144,10 +144,7 @@ public final class RebuildHandler<Command> {
             if (!range.contains(list.slice())) {
                 throw range.moved(key);
             }
-            return effects.reply(
-                    list.replyTo(),
-                    new Listing(
-                            entities.page(list.slice(), range.endSlice(), list.after(), PAGE_SIZE), range.endSlice()));
+            return effects.reply(list.replyTo(), new Listing(entities.page(pageOf(entities, list)), range.endSlice()));
         }
         Rebuild<Command> request = (Rebuild<Command>) command;
         Outcome outcome = advance(entities, request.entityId());
@@ -156,6 +153,15 @@ public final class RebuildHandler<Command> {
                 ? readWhenCommitted(request.entityId(), reading -> {})
                 : effects.persist(request.writes() ? outcome.events() : List.of());
         return effect.thenReply(request.replyTo(), after -> outcome.reply());
+    }
+
+    public static PageQuery pageOf(EntityTable entities, ListEntities<?> list) {
+        return new PageQuery(list.slice(), entities.rangeOrAll().endSlice(), list.after(), PAGE_SIZE);
+    }
+
+    private @Nullable EntityRecord recordOf(EntityTable entities, String id) {
+        EntityRecord record = entities.findOwned(key, id);
+        return record == null ? null : record.orFailed(id);
     }
 
     /** Returns the effect that lets a pending replay read the history, once the commands before it are committed. */
@@ -168,7 +174,7 @@ public final class RebuildHandler<Command> {
 
     /** Starts the replay of an entity, or finishes it if it is ready. An absent one is replayed too, because a faulty handler may have deleted it. */
     Outcome advance(EntityTable entities, String id) {
-        EntityRecord record = entities.findOwned(key, id);
+        EntityRecord record = recordOf(entities, id);
         long lastSequenceNr = record instanceof FailedEntityRecord failed
                 ? failed.lastSequenceNr()
                 : record == null ? 0 : record.sequenceNr();
@@ -203,7 +209,7 @@ public final class RebuildHandler<Command> {
         }
         boolean hasFailed = record instanceof FailedEntityRecord;
         long[] running = record == null ? EntityRecord.NO_TIMERS : record.times();
-        ImportOffset imported = entities.imports().find(key.sliceOf(id), id);
+        ImportOffset imported = entities.importOf(key.sliceOf(id), id);
         // Only the last batch of an import starts the timers, because an event of the entity's own would end the
         // import.
         boolean mayBeImporting = imported != null && !imported.isClosed() && !hasFailed && running.length == 0;

@@ -34,7 +34,8 @@ public final class Handovers {
             states.remove(earlier);
         }
         if (handover != null) {
-            states.computeIfAbsent(group, unused -> new CompletableFuture<>()).complete(handover);
+            // Replaces an earlier offer, whose store is closed if the parent has restarted.
+            states.computeIfAbsent(group, unused -> new CompletableFuture<>()).obtrudeValue(handover);
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.split;
 
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.SlicesMoved;
@@ -10,6 +9,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Split;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.replicated.Effect;
@@ -63,10 +63,10 @@ public final class SplitHandler {
             return effects.reply(count.replyTo(), entities.count(ownedUpTo(entities, count.endSlice())));
         }
         SplitCommand.ListSlices<?> list = (SplitCommand.ListSlices<?>) command;
-        SliceRange part = ownedUpTo(entities, list.endSlice());
-        Optional<String> after = list.after();
-        int first = after.map(key::sliceOf).orElse(part.firstSlice());
-        return effects.reply(list.replyTo(), entities.page(first, part.endSlice(), after, list.limit()));
+        ownedUpTo(entities, list.endSlice()); // Refuses slices that have moved.
+        return effects.reply(
+                list.replyTo(),
+                entities.page(PageQuery.of(key, entities, list.endSlice(), list.after(), list.limit())));
     }
 
     /** Returns the group's slices before {@code endSlice}. It owns more than these until it has committed a cut that the sender knows of. */

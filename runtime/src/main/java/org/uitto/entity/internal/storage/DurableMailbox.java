@@ -21,7 +21,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * @param stash the stashed commands of clients, by ascending numbers
  */
 public record DurableMailbox(boolean isRemembered, TreeMap<Long, StoredValue> stash) {
-    static final DurableMailbox EMPTY = new DurableMailbox(false, EntityTable.<Long, StoredValue>emptyMap());
+    static final DurableMailbox EMPTY = new DurableMailbox(false, SortedCollections.<Long, StoredValue>emptyMap());
 
     public boolean isEmpty() {
         return !isRemembered && stash.isEmpty();

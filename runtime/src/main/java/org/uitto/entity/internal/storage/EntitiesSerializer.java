@@ -72,7 +72,7 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
         }
         int first = range == null ? 0 : range.firstSlice();
         int end = range == null ? 0 : range.endSlice();
-        boolean isImported = entities.imports().size() > 0;
+        boolean isImported = entities.heap().imports().size() > 0;
         if (isImported) {
             output.writeVarInt(
                     EntityTypeKey.SLICES,
@@ -85,7 +85,7 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
         }
         writeRecords(kryo, output, entities, first, end);
         if (isImported) {
-            writeImports(output, entities.imports(), first, end);
+            writeImports(output, entities.heap().imports(), first, end);
         }
     }
 
@@ -158,7 +158,7 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
         limits.writeCount(output, state.splits().size());
         state.splits().forEach(split -> splits.write(kryo, output, split));
         writeRecords(kryo, output, entities, range.firstSlice(), range.endSlice());
-        writeImports(output, entities.imports(), range.firstSlice(), range.endSlice());
+        writeImports(output, entities.heap().imports(), range.firstSlice(), range.endSlice());
         output.writeBoolean(state.handover() != null);
         if (state.handover() != null) {
             write(kryo, output, state.handover());

@@ -61,7 +61,7 @@ public final class EntityMap<V> {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
-    private EntityMap<V> with(int slice, PersistentEntityIdMap<V> changed) {
+    EntityMap<V> with(int slice, PersistentEntityIdMap<V> changed) {
         int number = slice / ROW_LENGTH;
         PersistentEntityIdMap<V>[] row = rows[number];
         PersistentEntityIdMap<V>[] newRow = row == null ? new PersistentEntityIdMap[ROW_LENGTH] : row.clone();

@@ -1,13 +1,12 @@
 package org.uitto.entity.internal.storage;
 
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.Entities;
 import org.uitto.entity.EntityEvent;
@@ -15,14 +14,12 @@ import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.store.internal.rows.Rows;
+import org.uitto.store.internal.rows.StoredRows;
 import scala.collection.immutable.TreeMap;
-import scala.collection.immutable.TreeSet;
-import scala.collection.immutable.TreeSet$;
 import scala.jdk.javaapi.CollectionConverters;
-import scala.jdk.javaapi.StreamConverters;
-import scala.math.Ordering$;
 
 /**
  * The state of a group that hosts entities: all entities of a type, or those in a range of its slices. An immutable,
@@ -30,29 +27,14 @@ import scala.math.Ordering$;
  */
 public final class EntityTable extends Entities {
     public static final EntityTable NONE = new EntityTable(
-            EntityMap.empty(SliceEntityRecords.EMPTY),
-            emptySet(),
-            emptySet(),
-            EntityMap.empty(IdTrie.empty()),
-            EntityTable.<String, DurableMailbox>emptyMap(),
+            HeapRecords.EMPTY,
+            SortedCollections.<String, DurableMailbox>emptyMap(),
             Rows.EMPTY,
             null,
             null,
             SplitState.NONE);
 
-    /** The approximate maximum total length of the ids in one page. */
-    private static final int MAX_PAGE_CHARS = 30_000;
-
-    private final EntityMap<EntityRecord> records;
-
-    /** The next timer of each entity that has timers. */
-    private final TreeSet<EntityTimerDeadline> timers;
-
-    /** The ids of the entities whose record is a {@link FailedEntityRecord}. */
-    private final TreeSet<String> failedIds;
-
-    /** The import offset of each imported entity, including those that were deleted since. */
-    private final EntityMap<ImportOffset> imports;
+    private final EntityRecords records;
 
     /** Those that are not empty, by entity id. An entity can have one before its first event. */
     private final TreeMap<String, DurableMailbox> mailboxes;
@@ -68,33 +50,20 @@ public final class EntityTable extends Entities {
     private final SplitState splitState;
 
     private EntityTable(
-            EntityMap<EntityRecord> records,
-            TreeSet<EntityTimerDeadline> timers,
-            TreeSet<String> failedIds,
-            EntityMap<ImportOffset> imports,
+            EntityRecords records,
             TreeMap<String, DurableMailbox> mailboxes,
             Rows rows,
             @Nullable KryoCodec codec,
             @Nullable SliceRange range,
             SplitState splitState) {
-        super(records.size());
+        super(records.count());
         this.records = records;
-        this.timers = timers;
-        this.failedIds = failedIds;
-        this.imports = imports;
+
         this.mailboxes = mailboxes;
         this.rows = rows;
         this.codec = codec;
         this.range = range;
         this.splitState = splitState;
-    }
-
-    private static <T extends Comparable<T>> TreeSet<T> emptySet() {
-        return TreeSet$.MODULE$.empty(Ordering$.MODULE$.comparatorToOrdering(Comparator.<T>naturalOrder()));
-    }
-
-    static <K extends Comparable<K>, V> TreeMap<K, V> emptyMap() {
-        return new TreeMap<>(EntityTable.<K>emptySet().ordering());
     }
 
     /**
@@ -104,21 +73,12 @@ public final class EntityTable extends Entities {
      *     slices
      */
     public static EntityTable none(KryoCodec codec, @Nullable SliceRange range) {
-        return new EntityTable(
-                NONE.records,
-                NONE.timers,
-                NONE.failedIds,
-                NONE.imports,
-                NONE.mailboxes,
-                Rows.EMPTY,
-                codec,
-                range,
-                SplitState.NONE);
+        return new EntityTable(NONE.records, NONE.mailboxes, Rows.EMPTY, codec, range, SplitState.NONE);
     }
 
     /** Returns a copy with the given slice range. */
     public EntityTable withRange(SliceRange newRange) {
-        return new EntityTable(records, timers, failedIds, imports, mailboxes, rows, codec, newRange, splitState);
+        return new EntityTable(records, mailboxes, rows, codec, newRange, splitState);
     }
 
     /** Returns the slices that this group hosts; null until an event has determined them. */
@@ -137,7 +97,7 @@ public final class EntityTable extends Entities {
 
     /** Returns a copy with the result of updates to {@link #rows}. Needs protocol version 4. */
     public EntityTable withRows(Rows next) {
-        return new EntityTable(records, timers, failedIds, imports, mailboxes, next, codec, rangeOrAll(), splitState);
+        return new EntityTable(records, mailboxes, next, codec, rangeOrAll(), splitState);
     }
 
     public SplitState splitState() {
@@ -145,7 +105,7 @@ public final class EntityTable extends Entities {
     }
 
     public EntityTable withSplitState(SplitState next) {
-        return new EntityTable(records, timers, failedIds, imports, mailboxes, rows, codec, range, next);
+        return new EntityTable(records, mailboxes, rows, codec, range, next);
     }
 
     /** Returns the layout of the type. Complete only in its first group. */
@@ -156,10 +116,7 @@ public final class EntityTable extends Entities {
     /** Returns the entities of {@code part}, with their timers and import offsets, as the state of the group that hosts it. */
     public EntityTable only(EntityTypeKey<?> key, SliceRange part) {
         return new EntityTable(
-                records.only(part),
-                timers.filter(timer -> part.contains(key.sliceOf(timer.entityId()))),
-                failedIds.filter(id -> part.contains(key.sliceOf(id))),
-                imports.only(part),
+                records.only(key, part),
                 mailboxes.filter(entry -> part.contains(key.sliceOf(entry._1()))),
                 rows.only(part.firstSlice(), part.endSlice()),
                 codec,
@@ -174,7 +131,7 @@ public final class EntityTable extends Entities {
 
     /** Returns the number of entities in the slices of {@code part}. */
     public int count(SliceRange part) {
-        return records.only(part).size();
+        return records.count(part);
     }
 
     public @Nullable EntityRecord find(int slice, String entityId) {
@@ -187,73 +144,102 @@ public final class EntityTable extends Entities {
      * @param before its current record; null if it is new
      */
     public EntityTable with(int slice, String entityId, @Nullable EntityRecord before, EntityRecord after) {
-        return with(records.with(slice, entityId, after, before == null), entityId, before, after);
+        return with(records.with(slice, entityId, before, after));
     }
 
     /** Returns a copy without the entity whose current record is {@code before}. */
     public EntityTable without(int slice, String entityId, @Nullable EntityRecord before) {
-        return before == null ? this : with(records.without(slice, entityId), entityId, before, null);
+        return before == null ? this : with(records.with(slice, entityId, before, null));
     }
 
-    private EntityTable with(
-            EntityMap<EntityRecord> newRecords,
-            String entityId,
-            @Nullable EntityRecord before,
-            @Nullable EntityRecord after) {
-        TreeSet<String> failed = after instanceof FailedEntityRecord
-                ? failedIds.incl(entityId)
-                : before instanceof FailedEntityRecord ? failedIds.excl(entityId) : failedIds;
-        return new EntityTable(
-                newRecords,
-                timers(entityId, before, after),
-                failed,
-                imports,
-                mailboxes,
-                rows,
-                codec,
-                rangeOrAll(),
-                splitState);
+    private EntityTable with(EntityRecords changed) {
+        return new EntityTable(changed, mailboxes, rows, codec, rangeOrAll(), splitState);
+    }
+
+    /** Returns the same state in another representation. */
+    EntityTable with(EntityRecords sameRecords, Rows sameRows) {
+        return new EntityTable(sameRecords, mailboxes, sameRows, codec, range, splitState);
+    }
+
+    public boolean isOnDisk() {
+        return records instanceof DiskRecords;
+    }
+
+    /** Returns whether an entity can be read without blocking. That of the current command or event always can. */
+    public boolean isLoaded(String entityId) {
+        return !isOnDisk() || disk().store().loaded.isLoaded(this, entityId);
+    }
+
+    HeapRecords heap() {
+        return (HeapRecords) records;
+    }
+
+    DiskRecords disk() {
+        return (DiskRecords) records;
+    }
+
+    EntityTable storedIn(DiskRecords stored) {
+        return with(
+                stored,
+                rows.storedIn(StoredRows.of(
+                        stored.store(), rangeOrAll().firstSlice(), rangeOrAll().endSlice())));
+    }
+
+    EntityTable withoutStored() {
+        return with(HeapRecords.EMPTY, rows.withoutStored());
+    }
+
+    EntityTable trimmed(ChangeWriter.Write write) {
+        return with(disk().trimmed(write), rows.storedIn(rows.stored().trimmed(write.number())));
+    }
+
+    /** Returns this state on the heap. Blocks, and needs the committed state between two steps of a simulation. */
+    public EntityTable onHeap() {
+        return isOnDisk() ? HeapCopier.copyOf(this, () -> {}) : this;
+    }
+
+    /** Returns this table, and its handover if it has one. */
+    List<EntityTable> parts() {
+        return splitState.handover() == null ? List.of(this) : List.of(this, splitState.handover());
+    }
+
+    EntityTable mapParts(UnaryOperator<EntityTable> convert) {
+        EntityTable handover = splitState.handover();
+        return convert.apply(
+                handover == null ? this : withSplitState(new SplitState(splitState.splits(), convert.apply(handover))));
+    }
+
+    /** Returns a copy whose snapshots have no earlier state of an entity in their files. */
+    public EntityTable purging(int slice, String entityId) {
+        return isOnDisk()
+                ? with(records, rows.storedIn(rows.stored().purging(EntityKeys.of(EntityKeys.ENTITY, slice, entityId))))
+                : this;
     }
 
     public int failedCount() {
-        return failedIds.size();
+        return records.failedCount();
     }
 
-    /** Returns the ids of the first failed entities, in order. */
-    public List<String> failedIds(int limit) {
-        return first(failedIds, limit);
+    /** Returns the failures of entities, sorted by id; on disk, only some. */
+    public Map<String, Failure> failures() {
+        return CollectionConverters.asJava(records.failures());
     }
 
-    private TreeSet<EntityTimerDeadline> timers(
-            String entityId, @Nullable EntityRecord before, @Nullable EntityRecord after) {
-        TreeSet<EntityTimerDeadline> changed = timers;
-        if (before instanceof EntityRecordWithTimers timed) {
-            changed = changed.excl(EntityTimerDeadline.of(timed.times(), entityId));
-        }
-        return after instanceof EntityRecordWithTimers timed
-                ? changed.incl(EntityTimerDeadline.of(timed.times(), entityId))
-                : changed;
-    }
-
-    /** Returns the import offset of each imported entity, including those that were deleted since. */
-    public EntityMap<ImportOffset> imports() {
-        return imports;
+    /** Returns the import offset of an entity, even if that was deleted since; null if it was never imported. */
+    public @Nullable ImportOffset importOf(int slice, String entityId) {
+        return records.importOf(slice, entityId);
     }
 
     /** Returns a copy with the import offset of an entity; null removes the offset. */
     public EntityTable withImport(int slice, String entityId, @Nullable ImportOffset offset) {
-        boolean isNew = imports.find(slice, entityId) == null;
-        if (offset == null && isNew) {
-            return this;
-        }
-        EntityMap<ImportOffset> changed =
-                offset == null ? imports.without(slice, entityId) : imports.with(slice, entityId, offset, isNew);
-        return new EntityTable(records, timers, failedIds, changed, mailboxes, rows, codec, rangeOrAll(), splitState);
+        return offset == null && importOf(slice, entityId) == null
+                ? this
+                : with(records.withImport(slice, entityId, offset));
     }
 
     /** Returns a copy in which the entity's import, if any, is closed, because it has persisted an event of its own. */
     public EntityTable withOwnEvent(int slice, String entityId) {
-        ImportOffset offset = imports.find(slice, entityId);
+        ImportOffset offset = importOf(slice, entityId);
         return offset == null || offset.isClosed() ? this : withImport(slice, entityId, offset.closed());
     }
 
@@ -271,91 +257,48 @@ public final class EntityTable extends Entities {
         String id = event.entityId();
         DurableMailbox after = mailboxOf(id).after(event);
         return after.isEmpty()
-                ? new EntityTable(
-                        records, timers, failedIds, imports, mailboxes.removed(id), rows, codec, range, splitState)
-                : new EntityTable(
-                        records,
-                        timers,
-                        failedIds,
-                        imports,
-                        mailboxes.updated(id, after),
-                        rows,
-                        codec,
-                        rangeOrAll(),
-                        splitState);
+                ? new EntityTable(records, mailboxes.removed(id), rows, codec, range, splitState)
+                : new EntityTable(records, mailboxes.updated(id, after), rows, codec, rangeOrAll(), splitState);
     }
 
-    /** Returns the next {@code limit} timers, the earliest first. */
+    /** Returns the next {@code limit} timers, the earliest first; on disk, fewer while further ones are being loaded. */
     public List<EntityTimerDeadline> nextTimers(int limit) {
-        return first(timers, limit);
-    }
-
-    private static <T> List<T> first(TreeSet<T> all, int limit) {
-        List<T> next = new ArrayList<>();
-        var each = all.iterator();
+        List<EntityTimerDeadline> next = new ArrayList<>();
+        var each = records.timers().known().iterator();
         while (next.size() < limit && each.hasNext()) {
             next.add(each.next());
         }
         return next;
     }
 
-    /** Returns the next timers of all entities, the earliest first. */
-    public Stream<EntityTimerDeadline> timers() {
-        return StreamConverters.asJavaSeqStream(timers);
+    /** Returns the next timers of all entities. An element is empty while further ones are being loaded. */
+    public Iterator<Optional<EntityTimerDeadline>> timers() {
+        return isOnDisk()
+                ? new StoredTimers(disk())
+                : CollectionConverters.asJava(
+                        records.timers().known().iterator().map(Optional::of));
     }
 
     /** Returns the entities of a slice, sorted by id. */
     List<Map.Entry<String, EntityRecord>> entitiesIn(int slice) {
-        return records.slice(slice).sortedEntries();
+        return heap().records().slice(slice).sortedEntries();
     }
 
-    /**
-     * Returns a page of ids. It has fewer than {@code limit} if the ids are long, because a remote reply is limited in
-     * size.
-     *
-     * @param firstSlice the slice to start in
-     * @param endSlice the slice to stop at, exclusive
-     * @param after the id in that slice to continue after; empty to start with its first
-     */
-    public EntityPage page(int firstSlice, int endSlice, Optional<String> after, int limit) {
-        List<String> page = new ArrayList<>();
-        int length = 0;
-        for (int slice = firstSlice; slice < endSlice; slice++) {
-            for (Map.Entry<String, EntityRecord> entity : entitiesIn(slice)) {
-                String id = entity.getKey();
-                boolean isPast = slice > firstSlice || after.isEmpty() || id.compareTo(after.get()) > 0;
-                if (isPast && (page.size() == limit || length >= MAX_PAGE_CHARS)) {
-                    return new EntityPage(page, Optional.of(page.get(page.size() - 1)));
-                } else if (isPast) {
-                    page.add(id);
-                    length += id.length();
-                }
-            }
-        }
-        return new EntityPage(page, Optional.empty());
+    public EntityPage page(PageQuery query) {
+        return records.page(query);
     }
 
-    /** Returns whether {@code other} has the same entities with equal states, whether active or passivated. */
+    /** Returns whether {@code other} has the same entities with equal states, whether active or passivated. One on disk equals only itself. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof EntityTable entities
                 && Objects.equals(range, entities.range)
                 && splitState.equals(entities.splitState)
-                && timers.equals(entities.timers)
                 && rows.equals(entities.rows)
                 && mailboxes.equals(entities.mailboxes)
-                && imports.isEquivalent(entities.imports, ImportOffset::equals)
-                && records.isEquivalent(entities.records, codec == null ? entities::isSame : this::isSame);
-    }
-
-    private boolean isSame(EntityRecord one, EntityRecord other) {
-        if (one instanceof FailedEntityRecord || other instanceof FailedEntityRecord) {
-            return one == other; // Its state is unknown.
-        }
-        return one.sequenceNr() == other.sequenceNr()
-                && Arrays.equals(one.times(), other.times())
-                && codec != null
-                && one.hasStateOf(other, codec);
+                && (records instanceof HeapRecords own && entities.records instanceof HeapRecords theirs
+                        ? own.isEquivalent(theirs, codec == null ? entities.codec : codec)
+                        : this == other);
     }
 
     @Override

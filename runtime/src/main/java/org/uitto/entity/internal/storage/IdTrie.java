@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,20 +189,25 @@ final class IdTrie<V> implements PersistentEntityIdMap<V> {
     @Override
     public List<Map.Entry<String, V>> sortedEntries() {
         List<Map.Entry<String, V>> all = new ArrayList<>(size);
-        collect(root, all);
+        forEach((id, value) -> all.add(Map.entry(id, value)));
         all.sort(Map.Entry.comparingByKey());
         return all;
     }
 
+    /** Visits the entries in any order. */
+    void forEach(BiConsumer<String, V> visitor) {
+        visit(root, visitor);
+    }
+
     @SuppressWarnings("unchecked") // Only values of type V are inserted.
-    private void collect(Object @Nullable [] node, List<Map.Entry<String, V>> all) {
+    private void visit(Object @Nullable [] node, BiConsumer<String, V> visitor) {
         if (node != null && Leaf.is(node)) {
             for (int i = 0; i < Leaf.hashes(node).length; i++) {
-                all.add(Map.entry((String) node[Leaf.idAt(i)], (V) node[Leaf.valueAt(i)]));
+                visitor.accept((String) node[Leaf.idAt(i)], (V) node[Leaf.valueAt(i)]);
             }
         } else if (node != null) {
             for (int number = 0; number < BRANCHES; number++) {
-                collect(child(node, number), all);
+                visit(child(node, number), visitor);
             }
         }
     }

@@ -27,6 +27,7 @@ import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Fires the timers of entities on the leader, in the order of their deadlines. */
 public final class EntityTimers<Command> {
@@ -77,11 +78,10 @@ public final class EntityTimers<Command> {
     }
 
     /** Returns the commands that reschedule all timers after the time of the group was set back. */
-    public Iterator<EntityCommand<Command>> corrections(EntityTable entities) {
+    public Iterator<Optional<EntityCommand<Command>>> corrections(EntityTable entities) {
         leaderSinceMillis = Math.min(leaderSinceMillis, clock.getAsLong());
-        return entities.timers()
-                .<EntityCommand<Command>>map(timer -> new Ring<>(timer.entityId(), timer.atMillis()))
-                .iterator();
+        return CollectionConverters.asJava(CollectionConverters.asScala(entities.timers())
+                .map(next -> next.map(timer -> new Ring<>(timer.entityId(), timer.atMillis()))));
     }
 
     public Effect<EntityEvent, EntityTable> onTimer(EntityTable entities, Ring<Command> fired) {

@@ -56,6 +56,11 @@ final class ComparisonRound {
         return reports.values().stream().anyMatch(other -> differ(report.state(), other.state()));
     }
 
+    /** Returns whether no two reported states differ. */
+    boolean isUnanimous() {
+        return reports.values().stream().noneMatch(this::differsFromAny);
+    }
+
     /** Returns whether all members have reported. */
     boolean isComplete() {
         return reports.keySet().containsAll(members.members().keySet());

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -20,6 +20,7 @@ import org.uitto.log.EntryMetadata;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
@@ -36,6 +37,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.VerdictOver
 import org.uitto.replicated.internal.serialization.StateComparisonCodec;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.GroupStatus;
+import org.uitto.store.internal.StoreException;
 
 /**
  * Detects divergence by comparing the states of a group's replicas. The leader periodically appends a no-op entry with
@@ -52,7 +54,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private static final int MAX_ATTEMPTS = 7;
 
     /** The replica's state at an entry that asks for a comparison. */
-    private record Sample(long index, Participant proposer, Supplier<StateChecksum> checksum) {}
+    private record Sample(long index, Participant proposer, CompletionStage<Supplier<StateChecksum>> checksum) {}
 
     private final Participant self;
     private final ConsistencyCheckSetup check;
@@ -67,6 +69,9 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
 
     /** The latest sample that was taken while the checksum of an earlier one was being computed. */
     private @Nullable Sample queued;
+
+    /** Selects the part of a state on disk that the latest comparison has covered; negative before the first. */
+    private int sampleNumber = -1;
 
     private long seenIndex;
     private long seenNoOps;
@@ -248,9 +253,20 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private byte[] metadata() {
         Output output = new Output(64, -1);
         StateComparisonCodec.writeParticipant(output, self);
+        applied.diskStore().ifPresent(store -> output.writeInt(nextSampleNumber(store)));
         return EntryMetadata.NONE
                 .with(EntryMetadata.STATE_COMPARISON, output.toBytes())
                 .toBytes();
+    }
+
+    /** A sample is repeated until it has shown no difference, because another would wrongly end a dispute. */
+    private int nextSampleNumber(StateStore<?> store) {
+        if (sampleNumber < 0) {
+            return store.nextSample(Long.hashCode(applied.index()));
+        }
+        return repair.error().isEmpty() && (round == null || round.isUnanimous())
+                ? store.nextSample(sampleNumber)
+                : sampleNumber;
     }
 
     /** Called with the state at a no-op entry, which may request a comparison. */
@@ -264,14 +280,19 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     }
 
     /**
-     * Returns the proposer if the entry requests a comparison. Unreadable metadata is ignored, because metadata must
+     * Returns the proposer if the entry requests a comparison, and sets the sample number. Unreadable metadata is ignored, because metadata must
      * never stop a replica.
      */
-    private static Optional<Participant> proposer(byte[] array, int offset, int length) {
+    private Optional<Participant> proposer(byte[] array, int offset, int length) {
         try {
             return EntryMetadata.ofBytes(array, offset, length)
                     .get(EntryMetadata.STATE_COMPARISON)
-                    .map(metadata -> StateComparisonCodec.readParticipant(new Input(metadata)));
+                    .map(metadata -> {
+                        Input input = new Input(metadata);
+                        Participant proposer = StateComparisonCodec.readParticipant(input);
+                        sampleNumber = input.end() ? 0 : input.readInt();
+                        return proposer;
+                    });
         } catch (IllegalArgumentException | KryoException e) {
             return Optional.empty();
         }
@@ -288,7 +309,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             repair.onNotComparable();
             return;
         }
-        Sample sample = new Sample(index, proposer, applied.checksum());
+        Sample sample = new Sample(index, proposer, applied.checksum(sampleNumber));
         if (isComputing) {
             queued = sample;
         } else {
@@ -300,7 +321,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         isComputing = true;
         long startNanos = budget.nowNanos();
         Executor executor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-        context.pipeToSelf(CompletableFuture.supplyAsync(sample.checksum(), executor), (checksum, failure) -> {
+        context.pipeToSelf(sample.checksum().thenApplyAsync(Supplier::get, executor), (checksum, failure) -> {
             logSerializationFailure(failure);
             return new Comparison(new ChecksumComputed(
                     sample.index(), sample.proposer(), Optional.ofNullable(checksum), budget.nowNanos() - startNanos));
@@ -309,7 +330,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
 
     /** Logs, once, a serialization failure that shows here long before the first snapshot. */
     private void logSerializationFailure(@Nullable Throwable failure) {
-        if (failure != null && !hasLoggedFailure) {
+        if (failure != null && !hasLoggedFailure && !(failure.getCause() instanceof StoreException)) {
             hasLoggedFailure = true;
             context.getLog()
                     .error(

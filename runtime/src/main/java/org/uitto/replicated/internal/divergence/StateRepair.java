@@ -57,6 +57,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
     private int requestCount;
     private boolean isRetryScheduled;
     private boolean isLeader;
+    private boolean comparesSamples;
 
     public StateRepair(
             NodeId self,
@@ -135,7 +136,27 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         }
     }
 
+    /** Declares that a comparison covers only a part of the state, so that a later match does not cancel a repair. */
+    public void compareSamples() {
+        comparesSamples = true;
+    }
+
+    /** Records that the state is unusable until it is {@linkplain #onReplaced replaced}. The caller fetches the snapshot. */
+    public void onLost(String reason) {
+        error = Optional.of(reason);
+        divergence = null;
+        replacedUpToIndex = Long.MAX_VALUE;
+        snapshots.setStateValid(false);
+    }
+
+    public boolean isLost() {
+        return replacedUpToIndex == Long.MAX_VALUE;
+    }
+
     private void onMatch() {
+        if (comparesSamples && isDiverged()) {
+            return;
+        }
         if (error.isPresent()) {
             context.getLog().info("The state of {} on node {} matches the majority again", check.group(), self);
         }
@@ -220,8 +241,8 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
      *     differed
      */
     public void onReplaced(long index, boolean wasEqual) {
+        wasReplaced = !isLost();
         replacedUpToIndex = index;
-        wasReplaced = true;
         markHealthy();
         if (wasEqual) {
             context.getLog()

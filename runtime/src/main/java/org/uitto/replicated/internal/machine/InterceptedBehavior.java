@@ -158,6 +158,11 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         }
 
         @Override
+        public @Nullable StateStore<State> store() {
+            return machine.store();
+        }
+
+        @Override
         public boolean isRepair(Object command) {
             return machine.isRepair(command);
         }

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.machine;
 
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Optional;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicaSignal;
@@ -24,8 +25,8 @@ public interface Lifecycle<Command, State> {
     /** Returns the timers that the leader runs in {@code state}. */
     Timers<Command> timers(State state);
 
-    /** Returns the commands that correct the stored deadlines of timers, after the clock was found to have been ahead. */
-    default Iterator<Command> timerCorrections(State state) {
+    /** Returns the commands that correct the stored deadlines of timers, after the clock was found to have been ahead. An empty element asks for a pause. */
+    default Iterator<Optional<Command>> timerCorrections(State state) {
         return Collections.emptyIterator();
     }
 

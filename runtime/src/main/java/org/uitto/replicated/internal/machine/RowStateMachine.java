@@ -173,6 +173,11 @@ public class RowStateMachine
     }
 
     @Override
+    public @Nullable StateStore<Object> store() {
+        return machine.store();
+    }
+
+    @Override
     public void signal(Object state, ReplicaSignal signal) {
         machine.lifecycle().signal(unwrap(state), signal);
     }
@@ -198,7 +203,7 @@ public class RowStateMachine
     }
 
     @Override
-    public Iterator<Object> timerCorrections(Object state) {
+    public Iterator<Optional<Object>> timerCorrections(Object state) {
         return machine.lifecycle().timerCorrections(unwrap(state));
     }
 

@@ -70,6 +70,11 @@ public interface StateMachine<Command, Event, State> {
 
     EntityAddressing addressing();
 
+    /** Returns null if the state is always on the heap. */
+    default @Nullable StateStore<State> store() {
+        return null;
+    }
+
     /** The checksum of one state. Any thread may compute it, which takes as long as serializing the state. */
     interface Checksum {
         /** Returns the checksum of {@code sessions}, followed by the state. */

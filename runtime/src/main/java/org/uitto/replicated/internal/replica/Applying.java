@@ -1,8 +1,11 @@
 package org.uitto.replicated.internal.replica;
 
+import java.util.List;
 import java.util.Objects;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
@@ -13,6 +16,7 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.role.internal.StateMachineNotification.StateReplaced;
+import org.uitto.store.internal.StoreException;
 
 /** The phases in which a replica has a state, and applies committed entries and snapshots to it. */
 abstract sealed class Applying<Command, Event, State> extends Replica<Command, Event, State>
@@ -30,6 +34,11 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
 
     /** Applies one batch of committed entries. */
     abstract void apply(EntryBatch batch) throws CodecException;
+
+    /** Returns whether this replica has computed the results of {@code batch} as the leader. */
+    boolean hasHandled(EntryBatch batch) {
+        return false;
+    }
 
     /** Continues after the entries of one notice are applied. */
     Behavior<ReplicaInput> afterCommit() {
@@ -57,8 +66,12 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
     }
 
     private void onApplied(LogPosition last) {
+        replica.applied.passToStore();
         replica.updateLineage();
-        replica.events.applied();
+        if (replica.applied.index() >= replica.highestIndex) {
+            replica.highestIndex = replica.applied.index();
+            replica.events.applied();
+        }
         resumeReads();
         replica.signals.applied(last);
     }
@@ -69,29 +82,61 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
     @Override
     public Behavior<ReplicaInput> onSnapshotRestored(SnapshotRestored restored) {
         try {
-            replica.applied.restore(restored.position(), restored.bytes());
+            replica.notices.restore(restored);
         } catch (Throwable e) {
-            String subject = "The snapshot of the state after index " + restored.index();
-            return GroupMemoryLimit.isOutOfMemory(e)
-                    ? failForMemory(subject + " (" + (restored.bytes().lengthBytes() >> 20) + " MiB serialized)", e)
-                    : fail(subject, "restored", ApplicationExceptionPolicy.contain(e));
+            return onRestoreFailed(restored, StageFailures.causeOf(e));
+        }
+        if (replica.repair.isLost()) {
+            replica.repair.onReplaced(Math.max(restored.index(), replica.highestIndex), false);
         }
         replica.events.onRestored();
         replica.repair.verification().end();
-        replica.snapshots.onRestored(replica.applied.index(), restored.bytes().lengthBytes());
+
         onApplied(restored.position());
         return this;
+    }
+
+    private Behavior<ReplicaInput> onRestoreFailed(SnapshotRestored restored, Throwable cause) {
+        String subject = "The snapshot of the state after index " + restored.index();
+        if (GroupMemoryLimit.isOutOfMemory(cause)) {
+            return failForMemory(subject + " (" + (restored.bytes().lengthBytes() >> 20) + " MiB serialized)", cause);
+        } else if (replica.notices.hasSnapshot()) {
+            return new AwaitingState<>(replica);
+        } else if (cause instanceof StoreException failure) {
+            return onStoreFailed(failure, restored.index());
+        } else if (cause instanceof ConfigurationException) {
+            return fail(subject + " was written with the disk store. " + cause.getMessage(), cause);
+        }
+        return fail(subject, "restored", ApplicationExceptionPolicy.contain(cause));
+    }
+
+    /** The log is intact, so a replica with corrupt files keeps its vote, and only needs another snapshot. */
+    @Override
+    Behavior<ReplicaInput> onStoreFailed(StoreException failure, long snapshotIndex) {
+        replica.applied.discard();
+        if (failure.kind() != StoreException.Kind.CORRUPT) {
+            return fail("The disk store of this replica has failed: " + failure.getMessage(), failure);
+        }
+        String reason = "The disk store of this replica is corrupt: " + failure.getMessage()
+                + ". The replica serves nothing until it has copied the state of a peer. If no peer has one, restore a backup.";
+        getContext().getLog().error(reason, failure);
+        replica.repair.onLost(reason);
+        replica.setup.folders().distrustLocalFiles();
+        return AwaitingState.afterLoss(replica, snapshotIndex);
     }
 
     /** Replaces a diverged state with the majority's snapshot, and reapplies the entries that follow it. */
     @Override
     public Behavior<ReplicaInput> onStateReplaced(StateReplaced replaced) {
+        if (replica.notices.isOpening()) {
+            return onOpenedStateReplaced(replaced);
+        }
         State before = replica.applied.state();
         long beforeIndex = replica.applied.index();
         SnapshotRestored restored = replaced.restored();
         LogPosition last = restored.position();
         try {
-            replica.applied.restore(restored.position(), restored.bytes());
+            replica.notices.restore(restored);
             for (EntryBatch batch : replaced.following()) {
                 replica.applied.apply(batch, null);
                 last = batch.last();
@@ -102,7 +147,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                     "installed",
                     ApplicationExceptionPolicy.contain(e));
         }
-        replica.snapshots.onRestored(restored.index(), restored.bytes().lengthBytes());
+
         boolean wasEqual = replica.applied.index() == beforeIndex && isEqual(before, replica.applied.state());
         replica.repair.onReplaced(replica.applied.index(), wasEqual);
         if (wasEqual) {
@@ -111,6 +156,18 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         replica.comparison.applied();
         onApplied(last);
         return this;
+    }
+
+    /** The entries that follow must wait for their entities, like any others. */
+    private Behavior<ReplicaInput> onOpenedStateReplaced(StateReplaced replaced) {
+        if (!replaced.following().isEmpty()) {
+            replica.notices.addFirst(List.of(new Committed(replaced.following())));
+        }
+        Behavior<ReplicaInput> next = onSnapshotRestored(replaced.restored());
+        if (next instanceof Applying) {
+            replica.repair.onReplaced(replica.highestIndex, false);
+        }
+        return next;
     }
 
     private boolean isEqual(State one, State other) {

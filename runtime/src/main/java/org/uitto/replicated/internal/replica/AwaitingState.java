@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput;
@@ -28,7 +29,7 @@ import org.uitto.role.internal.StateMachineNotification.TransferBegun;
 /**
  * The phase of a replica whose group inherits its initial state, until it has that state or a snapshot. If neither arrives,
  * it fetches a snapshot from a peer; see {@code docs/internals/mechanisms/splitting.md}. A replica that has started
- * {@linkplain ReplicaSetup#isStateless without its state} stays in this phase.
+ * {@linkplain ReplicaSetup#isStateless without its state} stays in this phase. One whose store is corrupt returns to it.
  */
 final class AwaitingState<Command, Event, State> extends Replica<Command, Event, State> {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
@@ -41,6 +42,10 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
 
     private boolean isCheckDue;
     private int checkCount;
+    private boolean hasFailedToInherit;
+
+    /** The index of a snapshot that Raft has, but that cannot be opened. */
+    private long lostSnapshotIndex;
 
     AwaitingState(ReplicaContext<Command, Event, State> replica) {
         super(replica);
@@ -48,10 +53,36 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
 
     static <Command, Event, State> AwaitingState<Command, Event, State> inheriting(
             ReplicaContext<Command, Event, State> replica, CompletionStage<?> snapshot) {
-        ActorRef<ReplicaInput> self = replica.actor.getSelf();
-        snapshot.thenAccept(state -> self.tell(new ReplicaInput.StateInherited(state)));
+        AwaitingState<Command, Event, State> phase = new AwaitingState<>(replica);
+        phase.inherit(snapshot);
         scheduleCheck(replica.actor);
-        return new AwaitingState<>(replica);
+        return phase;
+    }
+
+    /** Returns the phase of a replica whose store is corrupt. It turns to a peer at once. */
+    static <Command, Event, State> AwaitingState<Command, Event, State> afterLoss(
+            ReplicaContext<Command, Event, State> replica, long snapshotIndex) {
+        AwaitingState<Command, Event, State> phase = new AwaitingState<>(replica);
+        phase.lostSnapshotIndex = snapshotIndex;
+        phase.onCheck();
+        phase.resumeReads();
+        return phase;
+    }
+
+    /** Opening fails if the other group's replica has stopped. That offers the state again when it restarts. */
+    private void inherit(CompletionStage<?> state) {
+        ActorRef<ReplicaInput> self = replica.actor.getSelf();
+        state.whenComplete((inherited, failure) -> self.tell(
+                failure == null
+                        ? new ReplicaInput.StateInherited(inherited)
+                        : new ReplicaInput.RunTask(() -> {
+                            getContext()
+                                    .getLog()
+                                    .warn(
+                                            "Cannot take the initial state from this node's replica of the parent group: {}",
+                                            failure.getMessage());
+                            hasFailedToInherit = true;
+                        })));
     }
 
     static void scheduleCheck(ActorContext<ReplicaInput> actor) {
@@ -60,7 +91,10 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
 
     @Override
     ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
-        return cases.onMessage(ReplicaInput.StateInherited.class, inherited -> wantsState(), this::onInherited)
+        return cases.onMessage(
+                        ReplicaInput.StateInherited.class,
+                        inherited -> wantsState() && !replica.repair.isLost(),
+                        this::onInherited)
                 .onMessage(ReplicaInput.CheckInheritedState.class, check -> wantsState(), handling(check -> onCheck()));
     }
 
@@ -74,8 +108,13 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     }
 
     private Behavior<ReplicaInput> onInherited(ReplicaInput.StateInherited inherited) {
+        StateStore<State> store = replica.machine.store();
+        if (store != null && store.needsOpening(inherited.state())) {
+            inherit(store.open(StateStore.Saved.of(inherited.state())));
+            return this;
+        }
         replica.applied.inherit(inherited.state());
-        return follow(deferred);
+        return handleNotices(follow(deferred));
     }
 
     /** The snapshot covers the deferred commits. */
@@ -98,16 +137,13 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
             return this;
         }
         replica.exchange.cancel();
-        Behavior<ReplicaInput> next = new Following<>(replica);
-        for (StateMachineNotification notice : notices) {
-            next = next instanceof Replica<?, ?, ?> phase ? phase.onNotice(notice) : next;
-        }
-        return next;
+        replica.notices.addFirst(notices);
+        return new Following<>(replica);
     }
 
     @Override
     public Behavior<ReplicaInput> onCommitted(Committed committed) {
-        if (wantsState()) {
+        if (wantsState() && !replica.repair.isLost()) {
             deferred.add(committed);
         }
         return this;
@@ -145,7 +181,12 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
 
     private void onCheck() {
         scheduleCheck(getContext());
-        if (!deferred.isEmpty() && ++checkCount > PASSIVE_CHECKS) {
+        if (hasFailedToInherit) {
+            hasFailedToInherit = false;
+            replica.machine.load().ifPresent(this::inherit);
+        }
+        boolean isLost = replica.repair.isLost();
+        if ((isLost || !deferred.isEmpty()) && ++checkCount > (isLost ? 0 : PASSIVE_CHECKS)) {
             isCheckDue = true;
             replica.requestRaftStatus();
         }
@@ -172,10 +213,11 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
             replica.raft.tell(new RaftInput.TransferLeadership(Optional.of(voters.get(checkCount % voters.size()))));
         }
         if (!peers.isEmpty()) {
+            long minIndex = Math.max(1, Math.max(lostSnapshotIndex, replica.snapshots.latestIndex()));
             replica.setup
                     .contactOf()
                     .apply(peers.get(checkCount % peers.size()))
-                    .ifPresent(contact -> replica.exchange.request(contact, 1));
+                    .ifPresent(contact -> replica.exchange.request(contact, minIndex));
         }
     }
 }

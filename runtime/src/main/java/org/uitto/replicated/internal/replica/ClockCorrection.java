@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.replica;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
@@ -25,7 +26,7 @@ final class ClockCorrection<Command, State> {
     private final LeaderTermState<Command, ?, State> leadership;
 
     /** The commands that are left; null unless a correction is in progress. */
-    private @Nullable Iterator<Command> remaining;
+    private @Nullable Iterator<Optional<Command>> remaining;
 
     ClockCorrection(ReplicaContext<Command, ?, State> replica, LeaderTermState<Command, ?, State> leadership) {
         this.replica = replica;
@@ -54,14 +55,14 @@ final class ClockCorrection<Command, State> {
 
     /** Handles the next few commands, or finishes, unless timers are {@code held}. */
     void step(boolean held) {
-        Iterator<Command> commands = remaining;
+        Iterator<Optional<Command>> commands = remaining;
         if (commands == null) {
             return; // An earlier leadership has scheduled this step.
         } else if (held || leadership.isFull()) {
             continueLater();
         } else if (commands.hasNext()) {
             for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext(); i++) {
-                leadership.mailboxes().add(commands.next());
+                commands.next().ifPresent(leadership.mailboxes()::add);
             }
             continueLater();
         } else {

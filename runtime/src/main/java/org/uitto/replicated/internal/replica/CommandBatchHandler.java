@@ -47,6 +47,9 @@ final class CommandBatchHandler<Command, Event, State> {
 
     /** Handles the queued batches of {@code session} whose turn has come. */
     void handleReady(LeaderTermState<Command, Event, State> leadership, LeaderSession session) {
+        if (leadership.isLoading(session)) {
+            return;
+        }
         codec.beginBatch();
         try {
             for (var ready = session.pollReady(leadership.isOverloaded());
@@ -69,10 +72,12 @@ final class CommandBatchHandler<Command, Event, State> {
             long fromNumber) {
         LocalCommands decoded = commandsOf(session, batch);
         long firstNumber = batch.header().firstNumber();
+        boolean isLoading = leadership.startLoading(
+                session, decoded.commands().subList((int) (fromNumber - firstNumber), decoded.count()));
         leadership.beginBatch();
         for (long number = fromNumber; number < firstNumber + decoded.count(); number++) {
             Object command = decoded.commands().get((int) (number - firstNumber));
-            if (!leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {
+            if (isLoading || !leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {
                 session.queue(number, batch);
                 if (leadership.isBlocked(session)) {
                     unfinished.put(session, new Decoded(batch, decoded));

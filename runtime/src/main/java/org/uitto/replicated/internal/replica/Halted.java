@@ -8,6 +8,7 @@ import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
 import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.role.internal.StateMachineNotification.StateReplaced;
+import org.uitto.store.internal.StoreException;
 
 /** The last phase of a replica whose log or state has failed. It applies nothing, and reports its status until it is restarted. */
 final class Halted<Command, Event, State> extends Replica<Command, Event, State> {
@@ -37,6 +38,11 @@ final class Halted<Command, Event, State> extends Replica<Command, Event, State>
     @Override
     public Behavior<ReplicaInput> onParticipationEnded(ParticipationEnded ended) {
         return this; // Raft has halted at the request of this replica.
+    }
+
+    @Override
+    Behavior<ReplicaInput> onStoreFailed(StoreException failure, long snapshotIndex) {
+        return halt(false);
     }
 
     // These notices were in flight when Raft was told to halt.

@@ -33,6 +33,7 @@ import org.uitto.role.internal.StateMachineNotification.PeerStarted;
 import org.uitto.role.internal.StateMachineNotification.ReadsReady;
 import org.uitto.role.internal.StateMachineNotification.TransferAbandoned;
 import org.uitto.role.internal.StateMachineNotification.TransferBegun;
+import org.uitto.store.internal.StoreException;
 
 /**
  * The phase of a replica that handles commands and timers, for one term. It passes them to its {@link LeaderTermState}, or
@@ -125,6 +126,25 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         return stepDown().stop();
     }
 
+    @Override
+    Behavior<ReplicaInput> onStoreFailed(StoreException failure, long snapshotIndex) {
+        return stepDown().onStoreFailed(failure, snapshotIndex);
+    }
+
+    @Override
+    Behavior<ReplicaInput> afterTask() {
+        super.afterTask();
+        leadership.trimState();
+        replica.timers.refresh(replica.applied.state());
+        resumeCommands();
+        return this;
+    }
+
+    @Override
+    boolean hasHandled(EntryBatch batch) {
+        return batch.term() == term;
+    }
+
     /** The timers of entities must end even if the replica is stopped from outside. */
     @Override
     void onPostStop() {
@@ -147,10 +167,6 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                     return runReadyEffects();
                 })
                 .onMessage(ReplicaInput.FreeIdleSessions.class, handling(leadership::freeIdleSessions))
-                .onMessage(ReplicaInput.RunTask.class, handling(message -> {
-                    message.task().run();
-                    resumeCommands();
-                }))
                 .onMessage(TimerFired.class, handling(this::onTimerFired))
                 .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(tick -> {
                     clockCorrection.step(holdsTimers());
@@ -214,7 +230,9 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
             batches.handleReady(leadership, session);
             handleQueued();
             flush();
-            session.requestAcknowledgement(replica.replies);
+            if (!leadership.isLoading(session)) {
+                session.requestAcknowledgement(replica.replies);
+            }
         }
     }
 

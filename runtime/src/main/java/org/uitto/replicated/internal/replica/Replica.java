@@ -17,6 +17,7 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
@@ -52,6 +53,7 @@ import org.uitto.role.internal.StateMachineNotification.SnapshotEnded;
 import org.uitto.role.internal.StateMachineNotification.SnapshotInUse;
 import org.uitto.role.internal.StateMachineNotification.TransferAbandoned;
 import org.uitto.role.internal.StateMachineNotification.TransferBegun;
+import org.uitto.store.internal.StoreException;
 
 /**
  * The actor that runs a {@link StateMachine} on one node. Its child "raft" runs the Raft protocol. Each phase is a subclass:
@@ -104,7 +106,10 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     @Override
     public final Receive<ReplicaInput> createReceive() {
         ReceiveBuilder<ReplicaInput> frequent = newReceiveBuilder()
-                .onMessage(FromRaft.class, message -> onNotice(message.notice()))
+                .onMessage(FromRaft.class, message -> {
+                    replica.notices.add(message.notice());
+                    return handleNotices(this);
+                })
                 .onMessage(MemoryReport.class, handling(replica.memory::onReport));
         return ownCases(frequent)
                 .onMessage(ReadBatch.class, handling(this::onReads))
@@ -129,9 +134,10 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 .onMessage(Comparison.class, handling(this::onComparison))
                 .onMessage(ChunkingEnabled.class, handling(agreed -> onChunkingEnabled()))
                 .onMessage(ReplicaInput.CheckMemory.class, handling(check -> onCheckMemory()))
+                .onMessage(ReplicaInput.RunTask.class, this::onTask)
                 .onMessage(
-                        ReplicaInput.RunTask.class,
-                        handling(message -> message.task().run()))
+                        ReplicaInput.StateInherited.class,
+                        handling(late -> replica.applied.diskStore().ifPresent(store -> store.discard(late.state()))))
                 .onMessage(ReplicaInput.OfOnePhase.class, late -> this) // Its phase has ended.
                 .onMessage(StopReplica.class, stop -> stop())
                 .onSignal(PostStop.class, handling(stopped -> onPostStop()))
@@ -151,6 +157,38 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
         };
     }
 
+    /** Passes the notices that are ready to {@code first} and the phases that follow it. */
+    final Behavior<ReplicaInput> handleNotices(Behavior<ReplicaInput> first) {
+        Behavior<ReplicaInput> next = first;
+        while (next instanceof Replica<?, ?, ?> phase) {
+            StateMachineNotification notice = replica.notices.poll(phase);
+            if (notice == null) {
+                break;
+            }
+            next = phase.onNotice(notice);
+        }
+        return next;
+    }
+
+    private Behavior<ReplicaInput> onTask(ReplicaInput.RunTask message) {
+        message.task().run();
+        StoreException failure = replica.storeFailure;
+        replica.storeFailure = null;
+        return handleNotices(failure == null ? afterTask() : onStoreFailed(failure, 0));
+    }
+
+    /** Resumes what may have waited for a task. */
+    Behavior<ReplicaInput> afterTask() {
+        replica.applied.passToStore();
+        resumeReads();
+        return this;
+    }
+
+    /** @param snapshotIndex that of the snapshot that cannot be opened, or 0 */
+    Behavior<ReplicaInput> onStoreFailed(StoreException failure, long snapshotIndex) {
+        return this; // It has no state that is in use.
+    }
+
     Behavior<ReplicaInput> onNotice(StateMachineNotification notice) {
         return notice.accept(this);
     }
@@ -160,7 +198,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
 
     void onReads(ReadBatch batch) {
         if (servesReads() && batch.minIndex() != ReadBatch.BY_LEASE) {
-            replica.reads.add(batch, replica.repair.holdsRequests());
+            replica.reads.add(batch, replica.holdsReads());
         } else {
             replica.reads.refuse(batch);
             replica.leader.sendLeaderInfo(batch.proxy());
@@ -171,7 +209,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     final void resumeReads() {
         if (!servesReads()) {
             replica.reads.refuseAll();
-        } else if (!replica.repair.holdsRequests()) {
+        } else if (!replica.holdsReads()) {
             replica.reads.onApplied();
         }
     }
@@ -202,6 +240,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     void onPostStop() {
         replica.snapshots.stop();
         replica.memory.stop();
+        Optional.ofNullable(replica.machine.store()).ifPresent(StateStore::close);
     }
 
     /** Enters the last phase. */

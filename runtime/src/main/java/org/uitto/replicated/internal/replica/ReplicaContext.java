@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.Omission;
 import org.uitto.log.Lineage;
@@ -20,6 +21,7 @@ import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.messaging.MessagingStateMachine;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
@@ -37,6 +39,7 @@ import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.store.internal.StoreException;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** The components that all phases of one {@link Replica} share. */
@@ -65,6 +68,15 @@ final class ReplicaContext<Command, Event, State> {
     final StateComparison comparison;
     final WaitingReads<Command, Event, State> reads;
     final StatusReporter<Event, State> statuses;
+    final NoticeQueue<State> notices = new NoticeQueue<>(this);
+
+    /** A failure that the current task has reported. */
+    @Nullable
+    StoreException storeFailure;
+
+    /** The highest index that was applied. A repair may restore an earlier state, which must not be read. */
+    long highestIndex;
+
     private final ActorRef<GroupStatus> raftStatus;
 
     ReplicaContext(
@@ -94,6 +106,17 @@ final class ReplicaContext<Command, Event, State> {
                         this::isDisputed,
                         null),
                 new MessagingStateMachine.Setup(peers.group(), self, setup.proxies()));
+        StateStore<State> store = machine.store();
+        if (store != null) {
+            store.start(new StateStore.Setup(
+                    peers.group().value(),
+                    setup.stores(),
+                    machine.addressing(),
+                    this::execute,
+                    failure -> storeFailure = failure,
+                    memory::requireRoom));
+        }
+        setup.folders().onCorruption(failure -> execute(() -> storeFailure = failure));
         this.codec = new ValueCodec(system);
         this.applied = new CommittedState<>(machine, codec, this::logOmission);
         applied.checkRoomWith(memory::requireRoom);
@@ -101,17 +124,27 @@ final class ReplicaContext<Command, Event, State> {
         this.signals = new SignalDispatcher<>(machine.lifecycle(), timers, applied, actor.getLog());
         this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
 
-        ActorRef<StateMachineNotification> notices =
+        ActorRef<StateMachineNotification> fromRaft =
                 actor.messageAdapter(StateMachineNotification.class, FromRaft::new);
         this.raftStatus = actor.messageAdapter(GroupStatus.class, FromRaftStatus::new);
-        this.raft = actor.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
+        this.raft = actor.spawn(setup.raft().apply(fromRaft), PeerTransport.RAFT, setup.raftProps());
         actor.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
 
         this.events = new EventEndpoint(actor, raft, applied, setup.retention(), setup.clock(), lineage);
         this.snapshots = new Snapshotter(
-                self, setup.settings(), applied, actor, events::whenRetained, raft::tell, setup.clock());
+                self,
+                setup.settings(),
+                applied,
+                actor,
+                events::whenRetained,
+                raft::tell,
+                setup.clock(),
+                setup.folders());
         this.exchange = new SnapshotExchange(self, peers, snapshots, system.ignoreRef(), raft::tell);
         this.repair = new StateRepair(self, peers, snapshots, exchange, actor, raft::tell);
+        if (store != null && store.usesDisk()) {
+            repair.compareSamples();
+        }
         this.comparison = new StateComparison(self, peers, this::requestRaftStatus, repair, applied, actor);
         this.outdatedLeader = new OldVersionLeaderStepDown(self, applied, raft, actor);
         this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, OperatorAccess.get(system));
@@ -138,6 +171,16 @@ final class ReplicaContext<Command, Event, State> {
         ActorRef<ReplicaInput> replica = actor.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));
         memory.start();
+    }
+
+    /** Runs {@code task} on the replica's thread. Thread-safe. */
+    void execute(Runnable task) {
+        actor.getSelf().tell(new ReplicaInput.RunTask(task));
+    }
+
+    /** Returns whether reads wait for a verdict, or for a state that is being restored. */
+    boolean holdsReads() {
+        return repair.holdsRequests() || notices.isOpening() || applied.index() < highestIndex;
     }
 
     /** Requests Raft's status, which arrives at {@link Replica#onRaftStatus}. */

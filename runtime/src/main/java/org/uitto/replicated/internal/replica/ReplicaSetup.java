@@ -18,6 +18,7 @@ import org.uitto.role.internal.AgreedProtocolVersion;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.StateMachineNotification;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
+import org.uitto.store.internal.Stores;
 
 /**
  * The parameters of a replica.
@@ -46,6 +47,7 @@ public record ReplicaSetup(
         LongSupplier clock,
         ConsistencyCheckSetup consistencyCheck,
         EventRetention retention,
+        Stores stores,
         AgreedProtocolVersion version,
         BooleanSupplier isNonMember,
         BooleanSupplier isStateless,

@@ -79,11 +79,18 @@ final class RunningTimers<Command, State> {
             running.clear();
         } else if (isLeader || signal instanceof ReplicaSignal.LeadershipGained) {
             isLeader = true;
-            try {
+            refresh(state);
+        }
+    }
+
+    /** Updates the timers of a leader, also after its store has loaded further ones. */
+    void refresh(State state) {
+        try {
+            if (isLeader) {
                 update(state);
-            } catch (Throwable e) {
-                log.error(KEY_FAILED, ApplicationExceptionPolicy.contain(e));
             }
+        } catch (Throwable e) {
+            log.error(KEY_FAILED, ApplicationExceptionPolicy.contain(e));
         }
     }
 

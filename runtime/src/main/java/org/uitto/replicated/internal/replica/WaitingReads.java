@@ -1,10 +1,13 @@
 package org.uitto.replicated.internal.replica;
 
 import com.esotericsoftware.kryo.io.Input;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -43,6 +46,9 @@ final class WaitingReads<Command, Event, State> {
 
     private record Waiting(ReadBatch batch, long sinceMillis) {}
 
+    /** @param commands an unreadable one is its {@link CodecException} */
+    private record Due(ReadBatch batch, List<?> commands) {}
+
     private final CommittedState<Event, State> applied;
     private final CommandHandler<Command, Event, State> commandHandler;
     private final ValueCodec codec;
@@ -53,6 +59,10 @@ final class WaitingReads<Command, Event, State> {
     private final ReplyBatcher replies;
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(Comparator.comparingLong(read -> read.batch().minIndex()));
+    /** The reads whose index is applied, in order. They stay here while the store loads their entities. */
+    private final Queue<Due> due = new ArrayDeque<>();
+
+    private boolean isLoading;
     private int waitingCount;
 
     /**
@@ -89,16 +99,19 @@ final class WaitingReads<Command, Event, State> {
      * @param isHeld whether it must wait for the next {@link #onApplied} in any case
      */
     void add(ReadBatch batch, boolean isHeld) {
-        if (!isHeld && batch.minIndex() <= applied.index()) {
-            run(batch);
-            replies.send();
-        } else if (waitingCount >= settings.maxUncommittedCommands()) {
+        boolean isFull = waitingCount >= settings.maxUncommittedCommands();
+        if (!isHeld && batch.minIndex() <= applied.index() && !(isFull && isLoading)) {
+            addDue(batch);
+            serveDue();
+        } else if (isFull) {
             refuse(
                     batch,
                     Failure.OVERLOADED,
-                    "The replica is overloaded: " + waitingCount + " reads are waiting for index "
-                            + waiting.element().batch().minIndex()
-                            + " or later (uitto.replica.max-uncommitted-commands)");
+                    "The replica is overloaded: " + waitingCount + " reads are waiting for "
+                            + (waiting.isEmpty()
+                                    ? "the disk store"
+                                    : "index " + waiting.element().batch().minIndex() + " or later")
+                            + " (uitto.replica.max-uncommitted-commands)");
         } else {
             waiting.add(new Waiting(batch, clock.getAsLong()));
             waitingCount += batch.payload().count();
@@ -114,6 +127,8 @@ final class WaitingReads<Command, Event, State> {
     void refuseAll() {
         waiting.forEach(read -> refuse(read.batch()));
         waiting.clear();
+        due.forEach(read -> refuse(read.batch()));
+        due.clear();
         waitingCount = 0;
     }
 
@@ -130,45 +145,67 @@ final class WaitingReads<Command, Event, State> {
             ReadBatch batch = waiting.remove().batch();
             waitingCount -= batch.payload().count();
             if (batch.minIndex() <= applied.index()) {
-                run(batch);
+                addDue(batch);
             }
         }
-        replies.send();
+        serveDue();
     }
 
     private boolean isReadyOrExpired(Waiting read) {
         return read.batch().minIndex() <= applied.index() || clock.getAsLong() - read.sinceMillis() >= EXPIRY_MILLIS;
     }
 
-    private void run(ReadBatch batch) {
+    private void addDue(ReadBatch batch) {
+        due.add(new Due(batch, commandsOf(batch)));
+        waitingCount += batch.payload().count();
+    }
 
-        long number = batch.firstNumber();
+    private List<?> commandsOf(ReadBatch batch) {
         if (batch.payload() instanceof LocalCommands local) {
-            for (Object command : local.commands()) {
-                replies.add(batch.proxy(), serve(batch, number++, command));
-            }
-            return;
+            return local.commands();
         }
         SerializedCommands serialized = (SerializedCommands) batch.payload();
         Input input = new Input(serialized.bytes().toArrayUnsafe());
-        AskHome home = AskHome.of(batch.proxy());
-        ClassShapes schemas;
         try {
-            schemas = codec.schemasAfter(input, serialized.count());
+            ClassShapes schemas = codec.schemasAfter(input, serialized.count());
+            return codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy()));
         } catch (CodecException e) {
-            for (int i = 0; i < serialized.count(); i++) {
-                replies.add(batch.proxy(), rejected(batch, number + i, String.valueOf(e.getMessage())));
+            return Collections.nCopies(serialized.count(), e);
+        }
+    }
+
+    private void serveDue() {
+        while (!due.isEmpty() && !isLoading && !startLoading()) {
+            Due read = due.remove();
+            ReadBatch batch = read.batch();
+            waitingCount -= batch.payload().count();
+            long number = batch.firstNumber();
+            for (Object command : read.commands()) {
+                replies.add(
+                        batch.proxy(),
+                        command instanceof CodecException unreadable
+                                ? rejected(batch, number, String.valueOf(unreadable.getMessage()))
+                                : serve(batch, number, command));
+                number++;
             }
-            return;
         }
-        for (Object command : codec.readCommands(input, serialized.count(), schemas, home)) {
-            replies.add(
-                    batch.proxy(),
-                    command instanceof CodecException unreadable
-                            ? rejected(batch, number, String.valueOf(unreadable.getMessage()))
-                            : serve(batch, number, command));
-            number++;
-        }
+        replies.send();
+    }
+
+    /** Loads for all due reads at once, unless the first can be served. */
+    private boolean startLoading() {
+        applied.diskStore()
+                .filter(store -> !store.isLoaded(applied.state(), due.element().commands()))
+                .ifPresent(store -> {
+                    isLoading = true;
+                    store.load(
+                            applied.state(),
+                            due.stream()
+                                    .flatMap(read -> read.commands().stream())
+                                    .toList(),
+                            () -> isLoading = false);
+                });
+        return isLoading;
     }
 
     @SuppressWarnings("unchecked")

@@ -3,11 +3,15 @@ package org.uitto.replicated.internal.state;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,12 +38,15 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
  * Applies committed entries to the state machine and the sessions of a replica. A snapshot contains both.
@@ -56,6 +63,12 @@ public final class CommittedState<Event, State> {
 
     /** Events that are deserialized but not applied yet. Empty between calls. */
     private final List<Event> pendingEvents = new ArrayList<>();
+
+    /** An event that is deserialized ahead of its turn, and the position after it in its entry. */
+    private record Decoded<Event>(Optional<Event> event, int endPosition) {}
+
+    private final Queue<Decoded<Event>> decoded = new ArrayDeque<>();
+    private boolean isDiscarded;
 
     private Erasures erasures = Erasures.NONE;
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
@@ -108,9 +121,29 @@ public final class CommittedState<Event, State> {
         return index <= replayEndsAtIndex;
     }
 
-    /** Releases the state of a replica that halts for lack of memory. */
+    /** Releases the state, because it does not fit into memory or its store has failed. */
     public void discard() {
         state = machine.emptyState();
+        isDiscarded = true;
+        decoded.clear();
+        passToStore();
+    }
+
+    public boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    /** Lets the store write the changes of the state, and forgets those that it has written. */
+    public void passToStore() {
+        StateStore<State> store = machine.store();
+        if (store != null) {
+            state = store.onCommitted(state);
+        }
+    }
+
+    /** Returns the store, if the state is on disk. */
+    public Optional<StateStore<State>> diskStore() {
+        return Optional.ofNullable(machine.store()).filter(store -> store.isOnDisk(state));
     }
 
     public FailedEntities failedEntities() {
@@ -119,20 +152,42 @@ public final class CommittedState<Event, State> {
 
     /** Returns whether the state can be compared with that of other replicas, which may run other code. */
     public boolean isComparable() {
-        return skipped.isEmpty() && (!hasState() || machine.checksum(state).isPresent());
+        return !isDiscarded
+                && skipped.isEmpty()
+                && (!hasState() || machine.checksum(state).isPresent());
     }
 
-    /** Returns a task for another thread that computes the checksum of the sessions and the state, which must be comparable and non-null. */
-    public Supplier<StateChecksum> checksum() {
-        StateMachine.Checksum checksum = machine.checksum(state).orElseThrow();
+    /** Returns the whole state; or, if that is on disk, the sample with this number. */
+    private CompletionStage<StateStore.Sample<State>> sample(int number) {
+        return diskStore()
+                .map(store -> store.sample(state, number))
+                .orElseGet(() -> CompletableFuture.completedFuture(new StateStore.Sample<>(state, true)));
+    }
+
+    /** Prepares a task for another thread that computes the checksum of the sessions and the state, which must be comparable and non-null. */
+    public CompletionStage<Supplier<StateChecksum>> checksum(int sampleNumber) {
         byte[] sessionBytes = sessionBytes();
-        return () -> {
-            try {
-                return checksum.compute(sessionBytes);
-            } catch (KryoSerializationException e) {
-                throw new CompletionException(e);
-            }
-        };
+        return sample(sampleNumber).thenApply(sample -> {
+            Optional<StateMachine.Checksum> checksum = machine.checksum(sample.state());
+            return () -> {
+                try {
+                    StateChecksum sum = checksum.isEmpty()
+                            ? new StateChecksum("", "unreadable")
+                            : checksum.get().compute(sessionBytes);
+                    return sample.isComplete() ? sum : new StateChecksum(sum.checksum(), sum.schema() + "-sample");
+                } catch (KryoSerializationException e) {
+                    throw new CompletionException(e);
+                }
+            };
+        });
+    }
+
+    /** Returns what the digest in a status covers. */
+    CompletionStage<SnapshotCodec.Content> sampledContent() {
+        byte[] sessionBytes = sessionBytes();
+        return sample(0)
+                .thenApply(sample -> new SnapshotCodec.Content(
+                        sessionBytes, machine.snapshot(sample.state()).orElseThrow()));
     }
 
     /** Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot may be taken. */
@@ -346,14 +401,26 @@ public final class CommittedState<Event, State> {
 
     /** Returns the state that results once {@code uncommitted}, the rest of the log, is committed too. */
     public SpeculativeState<State> speculate(List<EntryBatch> uncommitted) throws CodecException {
-        Speculation speculation = new Speculation();
-        for (EntryBatch batch : uncommitted) {
-            speculation.index = batch.firstIndex() - 1;
-            speculation.speculativeSchemas = speculation.speculativeSchemas.at(batch.term());
-            batch.payloads().forEach(speculation::apply);
-        }
+        Speculation speculation = new Speculation(false);
+        speculation.run(uncommitted);
         return new SpeculativeState<>(
                 speculation.speculativeState, speculation.timeMillis, speculation.speculativeLineage);
+    }
+
+    /** Returns the events of the entries that are applied or speculated on next, and keeps them for that. */
+    public List<Event> decodeAhead(List<EntryBatch> next) {
+        decoded.clear();
+        codec.beginBatch();
+        try {
+            new Speculation(true).run(next);
+        } catch (Throwable e) {
+            ApplicationExceptionPolicy.contain(e); // The entry fails again when it is applied.
+        } finally {
+            codec.endBatch();
+        }
+        List<Event> events = new ArrayList<>(decoded.size());
+        decoded.forEach(each -> each.event().ifPresent(events::add));
+        return events;
     }
 
     /** Applies uncommitted entries speculatively, without changing the committed state. */
@@ -365,6 +432,20 @@ public final class CommittedState<Event, State> {
         private long timeMillis = sessions.timeMillis();
         private long index;
 
+        private final boolean onlyDecodes;
+
+        Speculation(boolean onlyDecodes) {
+            this.onlyDecodes = onlyDecodes;
+        }
+
+        void run(List<EntryBatch> batches) throws CodecException {
+            for (EntryBatch batch : batches) {
+                index = batch.firstIndex() - 1;
+                speculativeSchemas = speculativeSchemas.at(batch.term());
+                batch.payloads().forEach(this::apply);
+            }
+        }
+
         private void apply(EntryKind kind, byte[] array, int offset, int length) throws CodecException {
             index++;
             switch (kind) {
@@ -373,6 +454,9 @@ public final class CommittedState<Event, State> {
                     CommandEntry command = CommandEntry.read(entry);
                     speculativeSchemas = speculativeSchemas.and(command.schemasAfterReply(codec));
                     timeMillis = Math.max(timeMillis, command.timeMillis());
+                    while (onlyDecodes && !entry.end()) {
+                        decoded.add(new Decoded<>(decode(speculativeSchemas, index), entry.position()));
+                    }
                     speculativeState = afterEvents(speculativeState, speculativeSchemas, index);
                 }
                 case SESSION_OPENED -> {
@@ -398,9 +482,18 @@ public final class CommittedState<Event, State> {
         return after;
     }
 
+    private Optional<Event> event(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
+        Decoded<Event> ahead = decoded.poll();
+        if (ahead == null) {
+            return decode(writtenAs, atIndex);
+        }
+        entry.setPosition(ahead.endPosition());
+        return ahead.event();
+    }
+
     /** Reads the next event; empty if it comes from a newer version of the application. */
     @SuppressWarnings("unchecked")
-    private Optional<Event> event(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
+    private Optional<Event> decode(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
         int start = entry.position();
         try {
             return Optional.of((Event) codec.read(entry, writtenAs.schemas(), partSkipper));
@@ -470,8 +563,19 @@ public final class CommittedState<Event, State> {
     }
 
     /** Returns the content of a snapshot of the current state, which must be non-null. */
-    SnapshotCodec.Content content() {
-        return new SnapshotCodec.Content(sessionBytes(), machine.snapshot(state).orElseThrow());
+    CompletionStage<SnapshotCodec.Content> content(SnapshotFolders folders) {
+        byte[] sessionBytes = sessionBytes();
+        if (diskStore().isEmpty()) {
+            return CompletableFuture.completedFuture(new SnapshotCodec.Content(
+                    sessionBytes, machine.snapshot(state).orElseThrow()));
+        }
+        String folder = folders.reserve(index);
+        return diskStore().orElseThrow().save(state, folders.path(folder)).thenApply(saved -> {
+            SnapshotCodec.Content content = new SnapshotCodec.Content(sessionBytes, saved.value());
+            return saved.folder().isEmpty()
+                    ? content
+                    : content.withManifest(new SnapshotManifest(folder, saved.files()));
+        });
     }
 
     private byte[] sessionBytes() {
@@ -488,12 +592,31 @@ public final class CommittedState<Event, State> {
     /** Replaces the empty state with one that the group has inherited. No entry may have been applied. */
     public void inherit(Object inherited) {
         state = machine.restore(inherited);
+        passToStore();
     }
 
     /** Replaces the state and the sessions with those of a snapshot at {@code position}. */
     public void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {
         SnapshotCodec layout = new SnapshotCodec(codec);
         SnapshotCodec.Opened snapshot = layout.open(bytes);
+        restoreHeader(position, snapshot);
+        state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
+        try {
+            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), partSkipper));
+        } catch (CodecException e) {
+            skip(Extent.STATE, unknownIn(e, index));
+        }
+    }
+
+    /** Like {@link #restore(LogPosition, SnapshotBytes)}, after the store has opened the snapshot. */
+    public void restore(LogPosition position, OpenedSnapshot snapshot) throws CodecException {
+        restoreHeader(position, snapshot.header);
+        snapshot.omissions.forEach(partSkipper);
+        state = machine.restore(snapshot.state);
+    }
+
+    private void restoreHeader(LogPosition position, SnapshotCodec.Opened snapshot) throws CodecException {
+        isDiscarded = false;
         sessions = snapshot.sessions();
         EntryMetadata metadata = snapshot.metadata();
         metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
@@ -514,12 +637,6 @@ public final class CommittedState<Event, State> {
                     ? Extent.EVENTS
                     : Extent.PARTS; // An unknown class means that whole events are missing.
             skip(codec.canRepresent(omission) ? Extent.STATE : missing, omission);
-        }
-        state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
-        try {
-            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), partSkipper));
-        } catch (CodecException e) {
-            skip(Extent.STATE, unknownIn(e, index));
         }
     }
 

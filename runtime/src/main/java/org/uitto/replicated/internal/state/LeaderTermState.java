@@ -33,6 +33,7 @@ import org.uitto.replicated.internal.machine.Barriers;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
@@ -113,6 +114,9 @@ public final class LeaderTermState<Command, Event, State> {
 
     /** The sessions whose next command waits for a mailbox that it cannot enter. */
     private final Set<LeaderSession> blockedSessions = new LinkedHashSet<>();
+
+    /** The sessions whose next commands wait for the store. */
+    private final Set<LeaderSession> loadingSessions = new HashSet<>();
 
     private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
     private final Effect<Event, State> noEffect = Inside.effect(List.of(), List.of());
@@ -301,14 +305,52 @@ public final class LeaderTermState<Command, Event, State> {
                 next.origin.handling().ended("given-up");
             } else if (setup.dispute().get().isPresent() && !machine.isAllowedInDispute(speculative, next.command)) {
                 reject(next, Rejection.of(setup.dispute().get().orElseThrow()));
-            } else {
+            } else if (!startLoading(next)) {
                 runHandler(next);
             }
         }
     }
 
+    /** Forgets the changes of the speculative state that the store has written. */
+    public void trimState() {
+        StateStore<State> store = machine.store();
+        if (store != null) {
+            speculative = store.trim(speculative);
+        }
+    }
+
+    /** Starts to load what {@code commands} need, unless they can be handled now. Returns whether their session has to wait for that. */
+    public boolean startLoading(LeaderSession session, List<?> commands) {
+        StateStore<State> store = machine.store();
+        if (store == null || store.isLoaded(speculative, commands)) {
+            return false;
+        }
+        loadingSessions.add(session);
+        store.load(speculative, commands, () -> {
+            loadingSessions.remove(session);
+            blockedSessions.add(session);
+        });
+        return true;
+    }
+
+    /** Likewise for a command from a mailbox, which returns there. */
+    private boolean startLoading(QueuedCommand<Command> queued) {
+        StateStore<State> store = machine.store();
+        if (store == null || store.isLoaded(speculative, List.of(queued.command))) {
+            return false;
+        }
+        mailboxes.enqueue(queued, true);
+        mailboxes.hold(queued.entityId);
+        store.load(speculative, List.of(queued.command), () -> mailboxes.release(queued.entityId));
+        return true;
+    }
+
+    public boolean isLoading(LeaderSession session) {
+        return !loadingSessions.isEmpty() && loadingSessions.contains(session);
+    }
+
     public boolean isBlocked(LeaderSession session) {
-        return blockedSessions.contains(session);
+        return blockedSessions.contains(session) || isLoading(session);
     }
 
     /** Removes and returns the sessions that may be able to continue. They take turns at being the first. */
@@ -374,6 +416,8 @@ public final class LeaderTermState<Command, Event, State> {
         } else if (isOccupied || (queued.entityId == null && mailboxes.hasCommandsOf(session))) {
             blockedSessions.add(session);
             return false;
+        } else if (queued.entityId == null && startLoading(session, List.of(queued.command))) {
+            return false; // What a query of the whole group needs depends on the commands before it.
         } else {
             return runHandler(queued);
         }

@@ -23,6 +23,8 @@ import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
+import org.uitto.store.internal.StoreException;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
  * Takes snapshots of a replica's committed state, automatically after a number of log bytes or on request. The state is
@@ -64,6 +66,7 @@ public final class Snapshotter {
     private final LongFunction<CompletableFuture<Void>> whenCompactable;
     private final Consumer<SnapshotTaken> raft;
     private final StateSerializabilityCheck probe;
+    private final SnapshotFolders folders;
 
     private long bytesSinceSnapshot;
 
@@ -74,6 +77,7 @@ public final class Snapshotter {
     private boolean isOfAnySize;
     private boolean isHeapFull;
     private boolean isStopped;
+    private boolean isForced;
     private @Nullable SnapshotDraft inProgress;
     private long inProgressIndex;
     private long latestIndex;
@@ -93,7 +97,9 @@ public final class Snapshotter {
             ActorContext<ReplicaInput> context,
             LongFunction<CompletableFuture<Void>> whenCompactable,
             Consumer<SnapshotTaken> raft,
-            LongSupplier clock) {
+            LongSupplier clock,
+            SnapshotFolders folders) {
+        this.folders = folders;
         this.self = self;
         this.settings = settings;
         this.applied = applied;
@@ -108,7 +114,11 @@ public final class Snapshotter {
      * call.
      */
     public Optional<String> error() {
-        if (applied.hasState() && !isStopped && !isInProgress() && applied.index() != latestIndex) {
+        if (applied.hasState()
+                && applied.diskStore().isEmpty()
+                && !isStopped
+                && !isInProgress()
+                && applied.index() != latestIndex) {
             probe.startIfDue(applied.index(), applied.state(), isOfAnySize, blockingExecutor());
         }
         return probe.failure();
@@ -148,7 +158,12 @@ public final class Snapshotter {
     /** Records applied entries, and takes a snapshot if one is due. */
     public void applied(long lengthBytes) {
         bytesSinceSnapshot += lengthBytes;
-        if (isStateValid && !isStopped && !isInProgress() && applied.hasState() && isDue() && !isLogNeeded()) {
+        if (isStateValid
+                && !isStopped
+                && !isInProgress()
+                && applied.hasState()
+                && (isForced || isDue())
+                && !isLogNeeded()) {
             if (!applied.skipped().isEmpty()) {
                 context.getLog()
                         .error(
@@ -209,12 +224,18 @@ public final class Snapshotter {
         bytesSinceSnapshot = 0;
     }
 
+    /** Makes the next applied entry start a snapshot. */
+    public void makeDue() {
+        isForced = true;
+    }
+
     /** Takes a snapshot now, if anything was applied since the last one. */
     public void request(ActorRef<SnapshotOutcome> replyTo) {
         if (isStopped) {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(NOT_PARTICIPATING)));
         } else if (!isStateValid) {
-            Optional<String> error = Optional.of("its state has diverged from the other nodes and is being replaced");
+            Optional<String> error =
+                    Optional.of("its state has diverged from the other nodes or is corrupt, and is being replaced");
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, error));
         } else if (isInProgress()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
@@ -243,14 +264,16 @@ public final class Snapshotter {
                         ? Math.min(FULL_HEAP_BYTES, settings.snapshotBufferBytes())
                         : settings.snapshotBufferBytes());
         inProgress = draft;
+        isForced = false;
         inProgressIndex = applied.index();
         bytesSinceSnapshot = 0;
-        Runnable writeTask = writeTask(draft);
+        Consumer<SnapshotCodec.Content> writeTask = writeTask(draft);
         // Starts only when the log can be compacted: a reader of the log may need the very thread that would block
         // here.
         var unused = whenCompactable
                 .apply(inProgressIndex)
-                .thenRunAsync(writeTask, blockingExecutor())
+                .thenAcceptBothAsync(
+                        applied.content(folders), (done, content) -> writeTask.accept(content), blockingExecutor())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         draft.fail(failure.getCause() == null ? failure : failure.getCause());
@@ -260,13 +283,13 @@ public final class Snapshotter {
     }
 
     /** Returns a task for another thread that writes the current state, with its schemas and those of the log. */
-    private Runnable writeTask(SnapshotDraft draft) {
+    private Consumer<SnapshotCodec.Content> writeTask(SnapshotDraft draft) {
         SnapshotCodec layout = new SnapshotCodec(new ValueCodec(context.getSystem()));
-        SnapshotCodec.Content content = applied.content();
+
         EntryMetadata otherMetadata = metadataOfLog();
         Erasures erasures = applied.erasures();
         boolean anySize = isOfAnySize;
-        return () -> {
+        return content -> {
             EntryMetadata logMetadata = erasures.lastIndex() == 0
                     ? otherMetadata
                     : otherMetadata.with(EntryMetadata.ERASURES, erasures.toBytes());
@@ -304,16 +327,18 @@ public final class Snapshotter {
     /** Computes the checksum of the current state in the background. It is the same on all replicas. */
     public CompletableFuture<String> checksum() {
         SnapshotCodec layout = new SnapshotCodec(new ValueCodec(context.getSystem()));
-        SnapshotCodec.Content content = applied.content();
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return layout.checksum(content);
-                    } catch (CodecException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                blockingExecutor());
+
+        return applied.sampledContent()
+                .toCompletableFuture()
+                .thenApplyAsync(
+                        content -> {
+                            try {
+                                return layout.checksum(content);
+                            } catch (CodecException e) {
+                                throw new CompletionException(e);
+                            }
+                        },
+                        blockingExecutor());
     }
 
     /** Returns the dispatcher for blocking work. */
@@ -341,6 +366,7 @@ public final class Snapshotter {
         Optional<String> reason =
                 draft.failure().map(this::logSerializationFailure).or(() -> error);
         draft.abandon();
+        folders.release();
         inProgress = null;
         stateBytes = reason.isEmpty() ? draft.lengthBytes() : Math.max(stateBytes, draft.lengthBytes());
         if (reason.isEmpty()) {
@@ -354,6 +380,10 @@ public final class Snapshotter {
 
     /** Logs a serialization failure, and returns the error text for the requester. */
     private String logSerializationFailure(Throwable failure) {
+        if (failure instanceof StoreException) {
+            return "the disk store has failed: " + failure.getMessage(); // The replica logs that.
+        }
+
         context.getLog()
                 .error(
                         "Cannot serialize the state at index {}, so the log cannot be compacted. If one of its classes is unknown to"

@@ -6,23 +6,51 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import scala.Option;
 import scala.collection.immutable.TreeMap;
 import scala.jdk.javaapi.StreamConverters;
+import scala.math.Ordering;
 import scala.math.Ordering$;
 
 /** An immutable, ordered table of rows. An update shares all but a few nodes with the previous version, and reads nothing from disk. */
 public final class Rows {
-    public static final Rows EMPTY =
-            new Rows(new TreeMap<>(Ordering$.MODULE$.comparatorToOrdering(Comparator.<RowKey>naturalOrder())));
+    static final Ordering<RowKey> ORDER = Ordering$.MODULE$.comparatorToOrdering(Comparator.<RowKey>naturalOrder());
+
+    public static final Rows EMPTY = new Rows(new TreeMap<>(ORDER), null);
 
     private final TreeMap<RowKey, byte[]> rows;
 
-    private Rows(TreeMap<RowKey, byte[]> rows) {
+    /** The rows that are not resident, with the disk store; otherwise null. */
+    private final @Nullable StoredRows stored;
+
+    private Rows(TreeMap<RowKey, byte[]> rows, @Nullable StoredRows stored) {
         this.rows = rows;
+        this.stored = stored;
+    }
+
+    /** Returns the rows that are not resident. Only with the disk store. */
+    public StoredRows stored() {
+        return Objects.requireNonNull(stored);
+    }
+
+    /** Returns a copy whose rows are in {@code target} unless they are resident. Those on the heap become changes to it. */
+    public Rows storedIn(StoredRows target) {
+        Option<RowKey> firstResident = Option.apply(new RowKind(RowKind.FIRST_RESIDENT).first(0));
+        StoredRows all = target;
+        for (Row row : streamOf(rows.rangeImpl(Option.empty(), firstResident)).toList()) {
+            all = all.with(row.key(), row.value());
+        }
+        return new Rows(rows.rangeImpl(firstResident, Option.empty()), all);
+    }
+
+    /** Returns only the rows that are not on disk. */
+    public Rows withoutStored() {
+        return new Rows(rows, null);
     }
 
     /** Returns whether {@link #write} has no row to write. */
@@ -32,17 +60,29 @@ public final class Rows {
 
     /** Returns the value of a row, or null. Unless it is resident, the current command or event must have named it, or this may block. */
     public byte @Nullable [] get(RowKey key) {
+        if (stored != null && !key.kind().isResident()) {
+            return stored.get(key);
+        }
         var found = rows.get(key);
         return found.isEmpty() ? null : found.get();
     }
 
     /** Returns a copy with an added or replaced row. The array must not change afterwards. */
     public Rows with(RowKey key, byte[] value) {
-        return new Rows(rows.updated(key, value));
+        return stored == null || key.kind().isResident()
+                ? new Rows(rows.updated(key, value), stored)
+                : new Rows(rows, stored.with(key, value));
     }
 
     public Rows without(RowKey key) {
-        return new Rows(rows.removed(key));
+        return stored == null || key.kind().isResident()
+                ? new Rows(rows.removed(key), stored)
+                : new Rows(rows, stored.with(key, null));
+    }
+
+    /** Like {@link #without}, and the files of later snapshots have no earlier value of the row either. */
+    public Rows erased(RowKey key) {
+        return new Rows(rows, stored == null ? null : stored.purging(key)).without(key);
     }
 
     /** Returns the rows of a resident kind in {@code [from, until)}, in order. The stream is lazy. */
@@ -68,6 +108,9 @@ public final class Rows {
      */
     public CompletionStage<List<Row>> scan(
             RowKind kind, int firstSlice, int endSlice, byte[] from, byte[] until, int limit) {
+        if (stored != null && !kind.isResident()) {
+            return stored.scan(kind, firstSlice, endSlice, from, until, limit);
+        }
         List<Row> found = new ArrayList<>();
         for (int slice = firstSlice; slice < endSlice && found.size() < limit; slice++) {
             streamOf(rows.range(kind.key(slice, from), kind.key(slice, until)))
@@ -90,7 +133,8 @@ public final class Rows {
     /** Returns the rows of the slices in {@code [firstSlice, endSlice)}. */
     public Rows only(int firstSlice, int endSlice) {
         return new Rows(
-                rows.filter(row -> row._1().slice() >= firstSlice && row._1().slice() < endSlice));
+                rows.filter(row -> row._1().slice() >= firstSlice && row._1().slice() < endSlice),
+                stored == null ? null : stored.only(firstSlice, endSlice));
     }
 
     /** Writes the number of rows, and for each its kind and slice (varints), key and value (each with its length as a varint). */

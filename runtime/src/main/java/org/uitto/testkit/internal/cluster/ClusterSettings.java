@@ -55,6 +55,7 @@ public final class ClusterSettings {
     private Duration bootstrapDelay = Duration.ZERO;
     private int initialVersion = ProtocolVersion.PRESENT;
     private boolean comparesStates;
+    private double diskStoreChance;
     private boolean keepsEvents;
 
     /** @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested */
@@ -152,5 +153,15 @@ public final class ClusterSettings {
                 LEADERS,
                 Duration.ofSeconds(comparesStates ? 2 : 0),
                 new EventSettings(keepsEvents ? EventSettings.Scope.ALL : EventSettings.Scope.NONE, Optional.empty()));
+    }
+
+    /** Sets the probability that a process uses the disk store. Between 0 and 1, restarts move entities between the stores. */
+    public ClusterSettings diskStoreChance(double chance) {
+        diskStoreChance = chance;
+        return this;
+    }
+
+    double diskStoreChance() {
+        return diskStoreChance;
     }
 }

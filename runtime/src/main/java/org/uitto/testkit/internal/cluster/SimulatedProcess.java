@@ -33,10 +33,12 @@ import org.uitto.node.internal.Remoting;
 import org.uitto.platform.Platform;
 import org.uitto.reach.Lookout;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.store.internal.Stores;
 import org.uitto.store.internal.snapshot.SnapshotDisk;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulatedNode;
+import org.uitto.testkit.internal.store.SimulatedStoreProvider;
 import org.uitto.testkit.internal.support.LogSilencer;
 
 /** One incarnation of a simulated node or client: a production {@link Raft} and its environment. Its actors have one root, so they pause and crash together. */
@@ -52,6 +54,8 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     private final ClusterClock clock;
     private final SeededRandom random;
     private final SimulatedRemoting remoting;
+    private final SimulatedStoreProvider storeProvider;
+    private final Stores stores;
     private @Nullable Raft raft;
 
     /** Starts {@code node}, without any production code yet. */
@@ -65,6 +69,10 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
         this.incarnation = node.incarnationNumber();
         this.clock = new ClusterClock(() -> cluster.millisOf(node.id()), node.clock());
         this.random = cluster.world().orderingRandom("process " + root.path().name());
+        this.storeProvider = new SimulatedStoreProvider(cluster.world(), node);
+        boolean isOnDisk = SeededRandom.named(cluster.world().seed(), "choice of store " + node)
+                .chance(cluster.settings().diskStoreChance());
+        this.stores = new Stores(system(), isOnDisk, storeProvider);
         this.remoting = new SimulatedRemoting(cluster, this);
     }
 
@@ -134,6 +142,15 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     @Override
     public UittoSettings settings() {
         return settings;
+    }
+
+    @Override
+    public Stores stores() {
+        return stores;
+    }
+
+    public SimulatedStoreProvider storeProvider() {
+        return storeProvider;
     }
 
     @Override
@@ -230,7 +247,7 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
         return folders.computeIfAbsent(
                 group,
                 added -> new SnapshotFolders(
-                        SnapshotDisk.none(),
+                        new SnapshotDisk(storeProvider::files, storeProvider.writeExecutor()),
                         settings().node().orElseThrow(),
                         group,
                         Platform.of(system())::randomLong));

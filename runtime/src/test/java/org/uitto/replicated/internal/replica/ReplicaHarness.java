@@ -54,6 +54,7 @@ import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
 import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
 import org.uitto.store.internal.snapshot.SnapshotDisk;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
+import org.uitto.store.internal.Stores;
 
 /** Runs one replica of {@link Words}. The test acts as the Raft layer below it and as the proxies above it. */
 public final class ReplicaHarness implements AutoCloseable {
@@ -116,6 +117,7 @@ public final class ReplicaHarness implements AutoCloseable {
                 () -> TIME_MILLIS,
                 comparing,
                 EventRetention.OFF,
+                Stores.get(kit.system()),
                 new AgreedProtocolVersion(() -> {}),
                 () -> false,
                 () -> false,

@@ -216,11 +216,12 @@ final class CommittedGroup {
             if (next instanceof Replica<?, ?, ?> replica) {
                 CommittedState<?, ?> applied = replica.committedState();
                 if (applied.index() > 0
+                        && !applied.isDiscarded()
                         && (applied.index() != appliedIndexes.getOrDefault(node, 0L)
                                 || applied.state() != checkedState)) {
                     appliedIndexes.put(node, applied.index());
                     checkedState = applied.state();
-                    checkReplica(node, applied.index(), (Entities) applied.state());
+                    checkReplica(node, applied.index(), SimulatedEntityType.onHeap((Entities) applied.state()));
                 }
             }
             return next;

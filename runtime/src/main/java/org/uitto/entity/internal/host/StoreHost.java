@@ -1,0 +1,45 @@
+package org.uitto.entity.internal.host;
+
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.rebuild.RebuildCommand;
+import org.uitto.entity.internal.rebuild.RebuildHandler;
+import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.storage.EntityStore;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.PageQuery;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+
+/** Tells the {@link EntityStore} what the commands and events of a group read. */
+record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system, Set<String> pinnedIds)
+        implements EntityStore.Host {
+    @Override
+    public void addRequiredKeys(EntityTable table, Object commandOrEvent, Consumer<Object> keys) {
+        if (commandOrEvent instanceof EntityCommand.ListIds<?> list) {
+            keys.accept(PageQuery.of(definition.key, table, EntityTypeKey.SLICES, list.after(), list.limit()));
+        } else if (commandOrEvent instanceof SplitCommand.ListSlices<?> list) {
+            keys.accept(PageQuery.of(definition.key, table, list.endSlice(), list.after(), list.limit()));
+        } else if (commandOrEvent instanceof RebuildCommand.ListEntities<?> list
+                && table.rangeOrAll().contains(list.slice())) {
+            keys.accept(RebuildHandler.pageOf(table, list));
+        } else if (commandOrEvent instanceof RebuildCommand.Inspect<?> inspect) {
+            keys.accept(inspect.entityId());
+        } else if (commandOrEvent instanceof SplitCommand.EraseMoved<?> erase) {
+            keys.accept(erase.entityId());
+        }
+        RequiredRows.of(definition.key, commandOrEvent, keys::accept);
+    }
+
+    @Override
+    public BiFunction<EntityTable, String, EntityTable> newRecovery() {
+        KryoCodec codec = KryoCodec.get(system);
+        var cache = new ActiveEntityCache<>(
+                system, definition.key, definition.behaviors, codec, MutableStateCopier.ofEntities(codec), 1);
+        return new EntityEventHandler<>(definition.key, codec, cache).failures()::recovered;
+    }
+}

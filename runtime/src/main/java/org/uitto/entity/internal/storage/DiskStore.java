@@ -1,0 +1,216 @@
+package org.uitto.entity.internal.storage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.store.internal.StoreException;
+import org.uitto.store.internal.StoreProvider;
+import org.uitto.store.internal.StoreView;
+import org.uitto.store.internal.WorkingCopy;
+import org.uitto.store.internal.rows.RowKey;
+import org.uitto.store.internal.rows.StoredRows;
+
+/**
+ * The store below the {@link DiskRecords} of one replica, from a snapshot until another is restored. A background task opens it. From its first
+ * committed state on, it belongs to the replica's thread.
+ */
+final class DiskStore implements StoredRows.Source {
+    /** The stores in use in this JVM, whose changes share a part of the heap. */
+    private static final AtomicInteger IN_USE = new AtomicInteger();
+
+    private static final long SHARED_CHANGE_BYTES = Runtime.getRuntime().maxMemory() / 48;
+    private static final long MIN_SHARE_BYTES = 64 << 10;
+
+    /** Commands and events wait while the changes exceed their limit by this factor. */
+    private static final int BACKPRESSURE_FACTOR = 4;
+
+    private static final int CHANGE_BYTES_PER_TIMER = 4_096;
+
+    final EntityTypeKey<?> key;
+    final WorkingCopy copy;
+    final StoredEntityCodec codec;
+    final ChangeWriter writer;
+    final LoadedValues loaded;
+    private final StateStore.Setup setup;
+    private final StoreProvider provider;
+    private final int maxTimerCount;
+    private final List<Runnable> waitingForWrite = new ArrayList<>();
+
+    /** The last write that the replica knows of. */
+    private ChangeWriter.Write lastWrite = new ChangeWriter.Write(0, null, null);
+
+    /** The size of the changes that remained after a write that could not serialize all. */
+    private long unwritableBytes;
+
+    private int pendingWriteCount;
+    private boolean isInUse;
+
+    DiskStore(EntityTypeKey<?> key, KryoCodec kryo, StateStore.Setup setup, Set<String> pinnedIds) {
+        this.key = key;
+        this.setup = setup;
+        this.provider = setup.stores().provider();
+        this.copy = new WorkingCopy(provider, setup.group());
+        this.codec = new StoredEntityCodec(kryo);
+        this.writer = new ChangeWriter(copy, codec);
+        this.loaded = new LoadedValues(this, pinnedIds);
+        this.maxTimerCount = (int) Math.max(2, provider.maxChangeBytes() / CHANGE_BYTES_PER_TIMER);
+    }
+
+    /** Returns how many timers are kept on the heap. */
+    int maxTimerCount() {
+        return maxTimerCount;
+    }
+
+    /** Returns the size at which changes are written, and loaded values evicted. */
+    long maxChangeBytes() {
+        return Math.min(
+                provider.maxChangeBytes(), Math.max(MIN_SHARE_BYTES, SHARED_CHANGE_BYTES / Math.max(1, IN_USE.get())));
+    }
+
+    static long changeBytesOf(EntityTable table) {
+        return table.disk().changedBytes()
+                + table.disk().indexes().rows().heapBytes()
+                + table.rows().stored().heapBytes();
+    }
+
+    StoredEntity entity(String id) {
+        return (StoredEntity) valueOf(id);
+    }
+
+    @Override
+    public byte @Nullable [] get(RowKey row) {
+        return (byte[]) ((Optional<?>) valueOf(row)).orElse(null);
+    }
+
+    private Object valueOf(Object idOrRow) {
+        Object value = loaded.find(idOrRow);
+        return value != null
+                ? value
+                : readNow(
+                        idOrRow,
+                        view -> loaded.read(view, List.of(idOrRow)).get(0).getValue());
+    }
+
+    EntityPage page(DiskRecords records, PageQuery query) {
+        EntityPage page = loaded.find(query) instanceof StoredIds ids ? ids.page(records, query) : null;
+        return page != null
+                ? page
+                : Objects.requireNonNull(readNow(query, view -> StoredIds.read(view, records, query))
+                        .page(records, query));
+    }
+
+    /** Blocks. That is intended while the store is opened. Later, it keeps a read that was not announced correct. */
+    private <T> T readNow(Object subject, Function<StoreView, T> query) {
+        if (!isInUse) {
+            return copy.read(query);
+        }
+        provider.onBlockingRead(subject + " of " + setup.group());
+        try {
+            return copy.read(query);
+        } catch (StoreException e) {
+            report(e); // The replica halts before it could send a rejection.
+            throw e;
+        }
+    }
+
+    @Override
+    public <T> CompletableFuture<T> query(Function<StoreView, T> query) {
+        return CompletableFuture.supplyAsync(() -> copy.read(query), provider.readExecutor())
+                .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        report(StoreException.of(failure));
+                    }
+                });
+    }
+
+    private void report(StoreException failure) {
+        setup.replica().execute(() -> {
+            if (!copy.isClosed()) {
+                setup.onFailure().accept(failure);
+            }
+        });
+    }
+
+    boolean mustWaitForWrite(EntityTable table) {
+        return pendingWriteCount > 0 && changeBytesOf(table) > BACKPRESSURE_FACTOR * maxChangeBytes();
+    }
+
+    void load(EntityTable table, List<Object> keys, Runnable then) {
+        if (mustWaitForWrite(table)) {
+            waitingForWrite.add(then);
+            return;
+        }
+        loaded.load(table, keys)
+                .whenComplete((addValues, failure) -> setup.replica().execute(() -> {
+                    if (failure == null) {
+                        addValues.run();
+                    }
+                    then.run();
+                }));
+    }
+
+    EntityTable trim(EntityTable table) {
+        return table.disk().indexes().trimmedBy() < lastWrite.number() ? table.trimmed(lastWrite) : table;
+    }
+
+    EntityTable onCommitted(EntityTable committed) {
+        if (!isInUse) {
+            isInUse = true;
+            IN_USE.incrementAndGet();
+        }
+        EntityTable table = trim(committed);
+        boolean isDue = changeBytesOf(table) > maxChangeBytes() + unwritableBytes
+                || table.disk().needsTimers();
+        if (isDue && pendingWriteCount == 0) {
+            write(table, written -> written);
+        }
+        return table;
+    }
+
+    /** Writes the committed state in the background, and runs {@code then} while the store has exactly that state. */
+    <T> CompletionStage<T> write(EntityTable table, Function<ChangeWriter.Write, T> then) {
+        pendingWriteCount++;
+        return copy.submit(() -> {
+            try {
+                ChangeWriter.Write written = writer.write(table);
+                setup.replica().execute(() -> onWritten(table, written));
+                return then.apply(written);
+            } catch (StoreException e) {
+                report(e);
+                throw e;
+            }
+        });
+    }
+
+    private void onWritten(EntityTable table, ChangeWriter.Write written) {
+        pendingWriteCount--;
+        lastWrite = written;
+        unwritableBytes = written.error() == null ? 0 : changeBytesOf(table.trimmed(written));
+        loaded.onWritten(table.disk());
+        releaseWaiting();
+    }
+
+    private void releaseWaiting() {
+        waitingForWrite.forEach(Runnable::run);
+        waitingForWrite.clear();
+    }
+
+    void close() {
+        if (isInUse && !copy.isClosed()) {
+            IN_USE.decrementAndGet();
+        }
+        copy.close();
+        releaseWaiting();
+    }
+}

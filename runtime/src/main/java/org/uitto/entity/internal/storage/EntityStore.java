@@ -1,0 +1,230 @@
+package org.uitto.entity.internal.storage;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.Setup;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.log.store.SnapshotNotice.Saved;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.store.internal.rows.RowKey;
+
+/** The store of one replica of an entity group; see {@code docs/internals/mechanisms/entity-store.md}. */
+public final class EntityStore implements StateStore<EntityTable> {
+    /** Odd, so that every slice starts a sample in turn, and far from simple fractions, so that consecutive samples overlap little. */
+    private static final int SAMPLE_STRIDE = 633;
+
+    /** What the store needs to know about commands, events and behaviors. */
+    public interface Host {
+        /** Adds what a command or an event reads besides its own entity: entity ids, {@link RowKey}s and {@link PageQuery}s. */
+        void addRequiredKeys(EntityTable table, Object commandOrEvent, Consumer<Object> keys);
+
+        /** Returns a view of the entities that must stay loaded. */
+        Set<String> pinnedIds();
+
+        /** Returns a function for another thread that tries to recover a failed entity. */
+        BiFunction<EntityTable, String, EntityTable> newRecovery();
+    }
+
+    private final EntityTypeKey<?> key;
+    private final StateMachineContext context;
+    private final Host host;
+    private final Set<DiskStore> stores = new LinkedHashSet<>();
+
+    /** Null without a replica. */
+    private @Nullable Setup setup;
+
+    private boolean usesDisk;
+
+    /** That of the committed state. */
+    private @Nullable DiskStore current;
+
+    private boolean hasOpenedCheckpoint;
+    private String lastChangedId = "";
+
+    public EntityStore(EntityTypeKey<?> key, StateMachineContext context, Host host) {
+        this.key = key;
+        this.context = context;
+        this.host = host;
+    }
+
+    @Override
+    public void start(Setup ofReplica) {
+        setup = ofReplica;
+        usesDisk = ofReplica.stores().onDisk(key.name());
+    }
+
+    private Setup setup() {
+        return Objects.requireNonNull(setup);
+    }
+
+    private DiskStore newStore() {
+        return new DiskStore(key, KryoCodec.get(context.system()), setup(), host.pinnedIds());
+    }
+
+    /** Returns {@code empty} in the store that this node uses. */
+    public EntityTable emptyState(EntityTable empty) {
+        return usesDisk ? empty.storedIn(DiskRecords.of(newStore(), SliceCounts.ZERO, SliceCounts.ZERO)) : empty;
+    }
+
+    @Override
+    public boolean usesDisk() {
+        return usesDisk;
+    }
+
+    @Override
+    public boolean needsOpening(Object inherited) {
+        return inherited instanceof EntityTable table
+                && table.isOnDisk()
+                && !stores.contains(table.disk().store());
+    }
+
+    @Override
+    public CompletionStage<EntityTable> open(Saved snapshot) {
+        DiskStore store = newStore();
+        stores.removeIf(earlier -> earlier.copy.isClosed());
+        stores.add(store);
+        StoreOpener opener = new StoreOpener(store);
+        CompletionStage<EntityTable> filled;
+        if (snapshot.value() instanceof EntityTable table) {
+            filled = table.isOnDisk()
+                    ? table.disk().store().copy.submit(() -> opener.fromHandover(table))
+                    : store.copy.submit(() -> opener.fromHeap(table));
+        } else {
+            hasOpenedCheckpoint = true;
+            filled = store.copy.submit(() -> opener.fromCheckpoint(snapshot));
+        }
+        return filled.thenCompose(table -> store.copy.submit(() -> usesDisk
+                        ? opener.complete(table, host.newRecovery())
+                        : HeapCopier.copyOf(table, setup().roomCheck())))
+                .whenComplete((table, failure) -> {
+                    if (failure != null || !usesDisk) {
+                        store.copy.close();
+                    }
+                });
+    }
+
+    @Override
+    public void discard(Object value) {
+        if (value instanceof EntityTable table
+                && table.isOnDisk()
+                && stores.remove(table.disk().store())) {
+            table.disk().store().close();
+        }
+    }
+
+    @Override
+    public EntityTable onCommitted(EntityTable table) {
+        DiskStore store = table.isOnDisk() ? table.disk().store() : null;
+        if (current != null && !current.equals(store)) {
+            current.close();
+        }
+        current = store;
+        return store == null ? table : store.onCommitted(table);
+    }
+
+    @Override
+    public EntityTable trim(EntityTable table) {
+        return table.isOnDisk() ? table.disk().store().trim(table) : table;
+    }
+
+    @Override
+    public boolean isLoaded(EntityTable table, List<?> commandsOrEvents) {
+        if (!table.isOnDisk()) {
+            return true;
+        }
+        DiskStore store = table.disk().store();
+        for (Object required : keysOf(table, commandsOrEvents)) {
+            if (!store.loaded.isLoaded(table, required)) {
+                return false;
+            }
+        }
+        return !store.mustWaitForWrite(table);
+    }
+
+    private List<Object> keysOf(EntityTable table, List<?> commandsOrEvents) {
+        List<Object> keys = new ArrayList<>(commandsOrEvents.size());
+        Consumer<Object> add = required -> keys.add(Objects.requireNonNull(required));
+        for (Object each : commandsOrEvents) {
+            String id = each instanceof EntityEvent event
+                    ? event.entityId()
+                    : setup().addressing().addresseeOf(each);
+            if (id != null) {
+                keys.add(id);
+            }
+            try {
+                host.addRequiredKeys(table, each, add);
+            } catch (
+                    RuntimeException e) { // The handler of a malformed command fails in the same way, which rejects it.
+            }
+        }
+        return keys;
+    }
+
+    @Override
+    public void close() {
+        stores.forEach(DiskStore::close);
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    @Override
+    public boolean isOnDisk(EntityTable table) {
+        return table.isOnDisk();
+    }
+
+    @Override
+    public void load(EntityTable table, List<?> commandsOrEvents, Runnable then) {
+        table.disk().store().load(table, keysOf(table, commandsOrEvents), then);
+    }
+
+    @Override
+    public CompletionStage<Saved> save(EntityTable table, String folder) {
+        DiskStore store = table.disk().store();
+        if (!context.hasFourthVersion() && !hasOpenedCheckpoint) {
+            context.system()
+                    .log()
+                    .warn(
+                            "The snapshots of {} copy all its entities from the disk store to the heap, because the group is not upgraded. Update all nodes, then run \"uitto upgrade\".",
+                            setup().group());
+            return store.write(table, written -> Saved.of(HeapCopier.copyOf(table, setup().roomCheck())));
+        }
+
+        return store.write(table, written -> {
+            written.requireComplete();
+            return new Saved(CheckpointedEntities.of(table), folder, store.copy.checkpoint(folder));
+        });
+    }
+
+    @Override
+    public CompletionStage<StateStore.Sample<EntityTable>> sample(EntityTable table, int number) {
+        return table.disk()
+                .store()
+                .write(
+                        table,
+                        written -> HeapCopier.sampleOf(
+                                table, number / EntityTypeKey.SLICES, Math.floorMod(number, EntityTypeKey.SLICES)));
+    }
+
+    /** Records the entity of an event that the leader proposes. */
+    public void onProposed(String entityId) {
+        lastChangedId = entityId;
+    }
+
+    /** A sample has the slice that was changed last, which finds a faulty handler at once, and further slices in rotation. */
+    @Override
+    public int nextSample(int number) {
+        return key.sliceOf(lastChangedId) * EntityTypeKey.SLICES
+                + Math.floorMod(number + SAMPLE_STRIDE, EntityTypeKey.SLICES);
+    }
+}

@@ -1,0 +1,85 @@
+package org.uitto.entity.internal.storage;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.store.internal.WorkingCopy;
+import org.uitto.store.internal.rows.Row;
+import org.uitto.store.internal.rows.RowKey;
+
+/** Fills a new {@link DiskStore}. Blocks, and runs as a task of a {@link WorkingCopy}. */
+final class StoreOpener {
+    private final DiskStore store;
+
+    StoreOpener(DiskStore store) {
+        this.store = store;
+    }
+
+    EntityTable fromCheckpoint(StateStore.Saved snapshot) {
+        store.copy.open(snapshot.folder(), snapshot.files());
+        return ((CheckpointedEntities) snapshot.value()).in(store);
+    }
+
+    /** Shares the files of the parent of a split, in a task of that one. */
+    EntityTable fromHandover(EntityTable handover) {
+        DiskStore parent = handover.disk().store();
+        parent.writer.writeParts(List.of(handover)).requireComplete();
+        store.copy.openCopyOf(parent.copy);
+        store.writer.clip(handover.rangeOrAll());
+        return CheckpointedEntities.of(handover).in(store);
+    }
+
+    EntityTable fromHeap(EntityTable table) {
+        return table.mapParts(part -> {
+            EntityTable stored = part.storedIn(DiskRecords.of(store, SliceCounts.ZERO, SliceCounts.ZERO));
+            for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
+                stored = writtenIfFull(stored.with(withSlice(stored.disk(), part.heap(), slice), stored.rows()));
+            }
+            return stored;
+        });
+    }
+
+    private static DiskRecords withSlice(DiskRecords records, HeapRecords source, int slice) {
+        DiskRecords all = records;
+        for (Map.Entry<String, ImportOffset> offset :
+                source.imports().slice(slice).sortedEntries()) {
+            all = all.with(slice, offset.getKey(), null, new StoredEntity(null, offset.getValue(), 0));
+        }
+        for (Map.Entry<String, EntityRecord> entity :
+                source.records().slice(slice).sortedEntries()) {
+            all = all.with(
+                    slice,
+                    entity.getKey(),
+                    null,
+                    new StoredEntity(entity.getValue(), source.importOf(slice, entity.getKey()), 0));
+        }
+        return all;
+    }
+
+    private EntityTable writtenIfFull(EntityTable part) {
+        return DiskStore.changeBytesOf(part) > store.maxChangeBytes()
+                ? part.trimmed(store.writer.writeParts(List.of(part)))
+                : part;
+    }
+
+    /** Tries to recover each failed entity with {@code retry}, and loads the first timers. */
+    EntityTable complete(EntityTable opened, BiFunction<EntityTable, String, EntityTable> retry) {
+        EntityTable table = opened;
+        List<Row> page = failed(table, EntityKeys.FAILED.first(0));
+        while (!page.isEmpty()) {
+            for (Row row : page) {
+                table = writtenIfFull(retry.apply(table, EntityKeys.idOf(row.key())));
+            }
+            page = failed(table, page.get(page.size() - 1).key().next());
+        }
+        return table.trimmed(store.writer.write(table));
+    }
+
+    private List<Row> failed(EntityTable table, RowKey from) {
+        return table.failedCount() == 0
+                ? List.of()
+                : store.copy.read(view -> table.disk().indexPage(view, from));
+    }
+}

@@ -1,0 +1,170 @@
+package org.uitto.entity.internal.storage;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.FailedEntities.Failure;
+import org.uitto.store.internal.StoreException;
+
+/**
+ * Encodes the entities of one store. Layout: flags (1 byte); an import offset as its source (string), number (varint) and whether it is closed; then
+ * for a state its sequence number, the length of its timers' array (varints) and that array, the number of its schemas (varint), and its bytes.
+ * A failed entity is written as a table with only that entity.
+ *
+ * <p>Each snapshot has the list of schemas, so a state of older classes is converted when it is read. One thread encodes, and any decodes.
+ */
+final class StoredEntityCodec {
+    private static final int HAS_STATE = 1;
+    private static final int HAS_FAILED = 2;
+    private static final int IS_IMPORTED = 4;
+
+    private static final class Schemas {
+        final int number;
+        final ClassShapes writtenAs;
+
+        /** The equal schemas of this process, once a value has shown that there are such. */
+        volatile @Nullable ClassShapes current;
+
+        Schemas(int number, ClassShapes writtenAs) {
+            this.number = number;
+            this.writtenAs = writtenAs;
+        }
+    }
+
+    /** A state that the classes of this process cannot read. It keeps its bytes and its timers. */
+    private record Unreadable(RestingValue bytes, FailedEntityRecord failed) implements EntityRecord.Deferred {
+        @Override
+        public Object compute() {
+            throw new IllegalStateException(failed.failure().error());
+        }
+
+        @Override
+        public FailedEntityRecord asFailed(String entityId) {
+            return failed;
+        }
+    }
+
+    private final KryoCodec codec;
+    private final List<Schemas> byNumber = new CopyOnWriteArrayList<>();
+    private final Map<ClassShapes, Schemas> byContent = new HashMap<>();
+
+    StoredEntityCodec(KryoCodec codec) {
+        this.codec = codec;
+    }
+
+    List<ClassShapes> schemas() {
+        return byNumber.stream().map(schemas -> schemas.writtenAs).toList();
+    }
+
+    /** Returns the number of {@code schemas}, which are appended to the list if they are new. */
+    int register(ClassShapes schemas) {
+        Schemas known = byContent.get(schemas);
+        if (known == null) {
+            known = new Schemas(byNumber.size(), schemas);
+            byNumber.add(known);
+            byContent.put(schemas, known);
+        }
+        return known.number;
+    }
+
+    /** Returns the value of an entity; null if nothing needs to be stored. */
+    byte @Nullable [] encode(String id, StoredEntity entity, Output buffer) throws KryoSerializationException {
+        EntityRecord record = entity.record;
+        ImportOffset offset = entity.importOffset;
+        int form = record instanceof FailedEntityRecord ? HAS_FAILED : HAS_STATE;
+        buffer.reset();
+        buffer.writeByte((record == null ? 0 : form) | (offset == null ? 0 : IS_IMPORTED));
+        if (offset != null) {
+            buffer.writeString(offset.source());
+            buffer.writeVarLong(offset.upTo(), true);
+            buffer.writeBoolean(offset.isClosed());
+        }
+        if (record == null) {
+            return offset == null ? null : buffer.toBytes();
+        }
+        RestingValue rest;
+        if (form == HAS_FAILED) {
+            rest = codec.rest(
+                    EntityTable.none(codec, SliceRange.ALL.endingAt(1)).with(0, id, null, record));
+        } else {
+            rest = record.deferred() instanceof Unreadable unreadable ? unreadable.bytes : record.serialized(codec);
+            buffer.writeVarLong(record.sequenceNr(), true);
+            buffer.writeVarInt(record.times().length, true);
+            buffer.writeLongs(record.times(), 0, record.times().length);
+            buffer.writeVarInt(register(rest.shapes()), true);
+        }
+        byte[] value = Arrays.copyOf(buffer.getBuffer(), buffer.position() + rest.lengthBytes());
+        rest.copyTo(value, buffer.position());
+        return value;
+    }
+
+    /** Returns whether a value is that of an existing entity, and not only the import offset of a deleted one. */
+    static boolean exists(byte[] value) {
+        return (value[0] & (HAS_STATE | HAS_FAILED)) != 0;
+    }
+
+    /**
+     * Reads what {@link #encode} has returned.
+     *
+     * @param converts whether the state is serialized again in any case, because a serializer without schemas may have changed
+     */
+    StoredEntity decode(String id, byte @Nullable [] value, boolean converts) {
+        if (value == null) {
+            return StoredEntity.ABSENT;
+        }
+        try {
+            Input input = new Input(value);
+            int flags = input.readByte();
+            ImportOffset offset = (flags & IS_IMPORTED) == 0
+                    ? null
+                    : new ImportOffset(input.readString(), input.readVarLong(true), input.readBoolean());
+            EntityRecord record = null;
+            if ((flags & HAS_FAILED) != 0) {
+                record = ((EntityTable) codec.wake(restOf(input, ClassShapes.NONE))).find(0, id);
+            } else if ((flags & HAS_STATE) != 0) {
+                record = readState(id, input, converts);
+            }
+            return new StoredEntity(record, offset, value.length);
+        } catch (KryoSerializationException | RuntimeException e) {
+            throw new StoreException(
+                    StoreException.Kind.CORRUPT, "The record of entity \"" + id + "\" is corrupt: " + e, e);
+        }
+    }
+
+    private EntityRecord readState(String id, Input input, boolean converts) {
+        long sequenceNr = input.readVarLong(true);
+        long[] times = input.readLongs(input.readVarInt(true));
+        Schemas schemas = byNumber.get(input.readVarInt(true));
+        ClassShapes current = schemas.current;
+        if (current != null && !converts) {
+            return EntityRecord.of(restOf(input, current), times, sequenceNr);
+        }
+        StoredValue stored = StoredValue.ofRemaining(input, schemas.writtenAs);
+        try {
+            RestingValue converted = codec.rest(stored.value(codec));
+            if (current == null && converted.shapes().equals(schemas.writtenAs)) {
+                schemas.current = converted.shapes();
+            }
+            return EntityRecord.of(converted, times, sequenceNr);
+        } catch (KryoSerializationException e) {
+            Failure failure = new Failure(id, "", "state " + stored.className(codec) + ": " + e.getMessage());
+            FailedEntityRecord failed =
+                    FailedEntityRecord.of(id, stored, times, sequenceNr).withFailure(failure);
+            return EntityRecord.of(new Unreadable(restOf(input, schemas.writtenAs), failed), times, sequenceNr);
+        }
+    }
+
+    private static RestingValue restOf(Input input, ClassShapes schemas) {
+        return RestingValue.copyOf(input.getBuffer(), input.position(), input.limit(), schemas);
+    }
+}

@@ -1,0 +1,81 @@
+package org.uitto.replicated.internal.machine;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.uitto.store.internal.StoreException;
+import org.uitto.store.internal.StoreFile;
+import org.uitto.store.internal.Stores;
+
+/**
+ * Keeps most of a state on disk, if this node's settings say so. The replica loads what commands and events need before it passes them to the
+ * {@link StateMachine}. Each method is called on the replica's thread and does not block. The methods after {@link #isOnDisk} need a state on disk.
+ */
+public interface StateStore<State> {
+    /**
+     * What a replica provides to its store.
+     *
+     * @param addressing that of the outermost state machine
+     * @param replica runs a task on the replica's thread, which then trims its states and resumes what has waited
+     * @param onFailure called by such a task
+     * @param roomCheck throws if the heap is exhausted; for any thread
+     */
+    record Setup(
+            String group,
+            Stores stores,
+            EntityAddressing addressing,
+            Executor replica,
+            Consumer<StoreException> onFailure,
+            Runnable roomCheck) {}
+
+    /** The value of a snapshot, and the files in its folder. It has none if the value is the whole state. */
+    record Saved(Object value, String folder, List<StoreFile> files) {
+        public static Saved of(Object value) {
+            return new Saved(value, "", List.of());
+        }
+    }
+
+    /** Some or all slices of a state, on the heap. */
+    record Sample<State>(State state, boolean isComplete) {}
+
+    /** Precedes all other calls, including those of the state machine. */
+    void start(Setup setup);
+
+    /** Returns whether the settings select the disk. */
+    boolean usesDisk();
+
+    /** Returns whether an inherited state is in the store of another group, and must be {@linkplain #open opened} before it is restored. */
+    boolean needsOpening(Object inherited);
+
+    /** Returns the state of a snapshot of either kind, in the store that this node uses. */
+    CompletionStage<State> open(Saved snapshot);
+
+    /** Releases an opened state that is never committed. Ignores any other value. */
+    void discard(Object value);
+
+    /** Takes the committed state after each change, starts to write it if that is due, and returns it {@linkplain #trim trimmed}. */
+    State onCommitted(State state);
+
+    /** Returns an equal state without the changes that have been written. */
+    State trim(State state);
+
+    /** Returns whether commands or events can be handled in this step of the replica without reading from disk. */
+    boolean isLoaded(State state, List<?> commandsOrEvents);
+
+    void close();
+
+    boolean isOnDisk(State state);
+
+    /** Loads what commands or events need. {@code then} runs in any case, and its caller checks {@link #isLoaded} again. */
+    void load(State state, List<?> commandsOrEvents, Runnable then);
+
+    /** Prepares a snapshot of the committed state. Its files, if any, go into {@code folder}. */
+    CompletionStage<Saved> save(State state, String folder);
+
+    /** Reads a part of the committed state, of bounded size. Equal states and numbers give equal samples. */
+    CompletionStage<Sample<State>> sample(State state, int number);
+
+    /** Returns the number of the sample that the leader compares after the one with {@code number}. */
+    int nextSample(int number);
+}

@@ -1,0 +1,63 @@
+package org.uitto.replicated.internal.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.Omission;
+import org.uitto.log.store.SnapshotBytes;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
+
+/** A snapshot whose state a {@link StateStore} has opened. */
+public final class OpenedSnapshot {
+    final SnapshotCodec.Opened header;
+    final Object state;
+    final List<Omission> omissions;
+    private final boolean isConverted;
+
+    private OpenedSnapshot(SnapshotCodec.Opened header, Object state, List<Omission> omissions, boolean isConverted) {
+        this.header = header;
+        this.state = state;
+        this.omissions = omissions;
+        this.isConverted = isConverted;
+    }
+
+    /** Starts to open a snapshot. Returns null if it is restored without the store: from heap to heap, or because its classes are unknown. */
+    public static <State> @Nullable CompletableFuture<OpenedSnapshot> open(
+            SnapshotBytes bytes,
+            ValueCodec codec,
+            StateStore<State> store,
+            SnapshotFolders folders,
+            Runnable roomCheck) {
+        try {
+            SnapshotCodec layout = new SnapshotCodec(codec);
+            SnapshotCodec.Opened header = layout.open(bytes);
+            Optional<SnapshotManifest> manifest = header.manifest();
+            if (manifest.isEmpty() && !store.usesDisk()) {
+                return null;
+            }
+            List<Omission> omissions = new ArrayList<>();
+            Object value = layout.readState(header.beforeEachRead(roomCheck), omissions::add);
+            boolean isConverted = manifest.isPresent() != store.usesDisk();
+            return store.open(manifest.map(
+                                    files -> new StateStore.Saved(value, folders.path(files.folder()), files.files()))
+                            .orElse(StateStore.Saved.of(value)))
+                    .thenApply(state -> new OpenedSnapshot(header, state, omissions, isConverted))
+                    .toCompletableFuture();
+        } catch (CodecException e) {
+            return e.unknown().isPresent() || e.isRefusal() ? null : CompletableFuture.failedFuture(e);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Returns whether it was written for the other store. */
+    public boolean isConverted() {
+        return isConverted;
+    }
+}

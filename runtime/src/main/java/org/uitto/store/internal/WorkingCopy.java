@@ -1,0 +1,163 @@
+package org.uitto.store.internal;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link KeyValueStore} with the order of its use: one {@linkplain #submit task} at a time changes it, and any thread reads the result of the
+ * last complete write.
+ */
+public final class WorkingCopy {
+    private final StoreProvider provider;
+    private final String group;
+
+    // Guarded by this object's lock.
+    private CompletableFuture<?> lastTask = CompletableFuture.completedFuture(null);
+    private @Nullable KeyValueStore store;
+    private volatile boolean isClosed;
+
+    /** Null until there is a store, which is created for the first write. */
+    private volatile @Nullable StoreView view;
+
+    // Only for tasks.
+    private final List<byte[]> keysToPurge = new ArrayList<>();
+    private boolean isClipped;
+    private @Nullable StoreException failure;
+
+    public WorkingCopy(StoreProvider provider, String group) {
+        this.provider = provider;
+        this.group = group;
+    }
+
+    /** Runs a task that may block, after all earlier ones. Only a task may call the methods that change the store. */
+    public synchronized <T> CompletableFuture<T> submit(Supplier<T> task) {
+        CompletableFuture<T> result =
+                lastTask.handleAsync((earlier, itsFailure) -> task.get(), provider.writeExecutor());
+        lastTask = result.thenRun(() -> {}); // Does not retain the result.
+        return result;
+    }
+
+    /** Runs a query, and repeats it if a write has replaced its view. Blocks. */
+    public <T> T read(Function<StoreView, T> query) {
+        while (true) {
+            StoreView used = view;
+            try {
+                return query.apply(used == null ? EmptyView.INSTANCE : used);
+            } catch (StoreException e) {
+                if (e.kind() != StoreException.Kind.CLOSED || Objects.equals(used, view)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Starts from a checkpoint instead of an empty store. */
+    public void open(String folder, List<StoreFile> files) {
+        use(provider.open(group, folder, files));
+    }
+
+    /** Starts from the contents of {@code parent}, in a task of that one. */
+    public void openCopyOf(WorkingCopy parent) {
+        String folder = ".forks/" + group;
+        try {
+            open(folder, parent.store().checkpoint(folder));
+            keysToPurge.addAll(parent.keysToPurge);
+        } finally {
+            provider.files().delete(folder);
+        }
+    }
+
+    private synchronized KeyValueStore use(KeyValueStore opened) {
+        store = opened;
+        view = opened.view();
+        if (isClosed) {
+            opened.close();
+        }
+        return opened;
+    }
+
+    private KeyValueStore store() {
+        return store == null ? use(provider.create(group)) : store;
+    }
+
+    /** Applies changes. If that fails, the store may have a part of them, so all later writes fail too. */
+    public void write(Consumer<KeyValueStore.Batch> changes) {
+        if (failure != null) {
+            throw failure;
+        }
+        try {
+            store().write(changes);
+            replaceView();
+        } catch (RuntimeException | Error e) {
+            failure = StoreException.of(e);
+            throw failure;
+        }
+    }
+
+    /** Deletes all keys outside {@code [from, until)}. */
+    public void clip(byte[] from, byte[] until) {
+        store().clip(from, until);
+        isClipped = true;
+        replaceView();
+    }
+
+    private void replaceView() {
+        StoreView earlier = view;
+        view = store().view();
+        Objects.requireNonNull(earlier).close();
+    }
+
+    public void purgeAtCheckpoint(byte[] key) {
+        keysToPurge.add(key);
+    }
+
+    /** Takes a checkpoint whose files have neither erased nor clipped data, which another group may have to erase. */
+    public List<StoreFile> checkpoint(String folder) {
+        if (isClipped || !keysToPurge.isEmpty()) {
+            store().purge(List.copyOf(keysToPurge));
+            keysToPurge.clear();
+            isClipped = false;
+        }
+        return store().checkpoint(folder);
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Makes reads and tasks fail, and deletes the store. Does not block. */
+    public synchronized void close() {
+        isClosed = true;
+        if (store != null) {
+            store.close();
+        }
+    }
+
+    private enum EmptyView implements StoreView {
+        INSTANCE;
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            return null;
+        }
+
+        @Override
+        public List<byte @Nullable []> getAll(List<byte[]> keys) {
+            return Collections.nCopies(keys.size(), null);
+        }
+
+        @Override
+        public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {}
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,116 @@
+package org.uitto.testkit.internal.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.uitto.store.internal.KeyValueStore;
+import org.uitto.store.internal.StoreException;
+import org.uitto.store.internal.StoreFile;
+import org.uitto.store.internal.StoreFiles;
+import org.uitto.store.internal.StoreProvider;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.SimulatedNode;
+import org.uitto.testkit.World;
+
+/** The stores of one simulated process. Each task runs after a random delay, unless the process has crashed by then. */
+public final class SimulatedStoreProvider implements StoreProvider {
+    private static final long READ_NANOS = 300_000;
+    private static final long WRITE_NANOS = 5_000_000;
+
+    /** One task in this many takes up to this many times as long. */
+    private static final int OUTLIER = 30;
+
+    private final World world;
+    private final SimulatedNode node;
+    private final int incarnation;
+    private final SeededRandom random;
+    private final long maxChangeBytes;
+    private final List<SimulatedKeyValueStore> openStores = new ArrayList<>();
+    private boolean isInTask;
+
+    /** Creates the stores of the process that {@code node} runs now. */
+    public SimulatedStoreProvider(World world, SimulatedNode node) {
+        this.world = world;
+        this.node = node;
+        this.incarnation = node.incarnationNumber();
+        this.random = SeededRandom.named(world.seed(), "store of " + node);
+        this.maxChangeBytes = 128L << random.nextInt(8);
+    }
+
+    /** Corrupts the working copies. Their replicas notice at their next reads. */
+    public void corrupt() {
+        world.trace().add("corrupt stores of " + node.id());
+        openStores.forEach(SimulatedKeyValueStore::corrupt);
+    }
+
+    @Override
+    public KeyValueStore create(String group) {
+        return open(group, "", List.of());
+    }
+
+    @Override
+    public KeyValueStore open(String group, String folder, List<StoreFile> files) {
+        SimulatedKeyValueStore store = new SimulatedKeyValueStore(this);
+        files.forEach(file -> store.load(folder, file));
+        openStores.add(store);
+        return store;
+    }
+
+    void onClosed(SimulatedKeyValueStore store) {
+        openStores.remove(store);
+    }
+
+    void requireWritable() {
+        if (world.disks().of(node.id()).rejectsWrites()) {
+            throw new StoreException(StoreException.Kind.IO, "The simulated disk rejects writes", null);
+        }
+    }
+
+    /** Returns false while an invariant inspects a store. */
+    boolean isInTask() {
+        return isInTask;
+    }
+
+    @Override
+    public StoreFiles files() {
+        return world.disks().of(node.id()).storeFiles();
+    }
+
+    @Override
+    public Executor readExecutor() {
+        return task -> schedule(READ_NANOS, task);
+    }
+
+    @Override
+    public Executor writeExecutor() {
+        return task -> schedule(WRITE_NANOS, task);
+    }
+
+    private void schedule(long usualNanos, Runnable task) {
+        world.after(random.nextLong(random.nextInt(OUTLIER) == 0 ? OUTLIER * usualNanos : usualNanos), () -> {
+            if (node.incarnationNumber() == incarnation) {
+                node.execute(() -> {
+                    isInTask = true;
+                    task.run();
+                    isInTask = false;
+                });
+            }
+        });
+    }
+
+    @Override
+    public Optional<String> diskShortage() {
+        return Optional.empty();
+    }
+
+    @Override
+    public long maxChangeBytes() {
+        return maxChangeBytes;
+    }
+
+    @Override
+    public void onBlockingRead(String subject) {
+        world.fail(new AssertionError("A replica reads " + subject + " from disk on its own thread"));
+    }
+}

@@ -1,0 +1,244 @@
+package org.uitto.entity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.entity.NotebookCluster.TIMEOUT;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.entity.Notebook.Fault;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+
+/** Runs the same cases on the heap store and the simulated disk store, which fails a test if a replica reads it on its own thread. */
+@Tag("thorough")
+class EntityStoreTest {
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final List<String> IDS =
+            IntStream.range(0, 30).mapToObj(i -> "id-" + i).toList();
+
+    private static NotebookCluster started(boolean isOnDisk) {
+        return NotebookCluster.started(SEED, isOnDisk, ProtocolVersion.PRESENT);
+    }
+
+    @AfterEach
+    void fixClasses() {
+        Notebook.ofClasses = Fault.NONE;
+    }
+
+    private static void assertHealthy(NotebookCluster cluster) {
+        cluster.settle();
+        String digest = cluster.statusOf(cluster.leader()).stateDigest();
+        assertFalse(digest.isEmpty());
+        for (NodeId node : cluster.nodes()) {
+            assertEquals(Optional.empty(), cluster.statusOf(node).group().trouble());
+            assertEquals(digest, cluster.statusOf(node).stateDigest());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void handlesCommandsInOrderAfterARestart(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        cluster.write(IDS, "one");
+        cluster.snapshot();
+        cluster.write(IDS.subList(0, 10), "two");
+        cluster.restartAll();
+
+        assertEquals(
+                List.of(3, 2, 1, 4, 3, 2),
+                cluster.write(List.of("id-0", "id-20", "new", "id-0", "id-20", "new"), "more"));
+        assertEquals("one", cluster.showOn(cluster.follower(), "id-21"));
+        assertEquals(isOnDisk, !cluster.filesOf(cluster.leader()).isEmpty());
+        assertHealthy(cluster);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void listsAndCountsAcrossDeletionsAndASplit(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        List<String> ids = new ArrayList<>(IDS);
+        IntStream.range(0, 64)
+                .forEach(i -> ids.add("x" + (char) (1024 * i))); // One slice, and every length of encoding.
+        cluster.write(ids, "one");
+        cluster.snapshot();
+        cluster.write(ids.subList(25, 35), Notebook.END);
+        ids.subList(25, 35).clear();
+        ids.sort(Comparator.comparing(Notebook.KEY::sliceOf).thenComparing(Comparator.naturalOrder()));
+
+        assertEquals(ids, cluster.list(7));
+
+        cluster.join(cluster.client().split(Notebook.KEY.sliceOf("id-15"), Duration.ofMinutes(1)));
+        cluster.restartAll();
+
+        assertEquals(ids, cluster.list(4));
+        assertEquals(ids.size(), cluster.join(cluster.client().count(TIMEOUT)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firesEachStoredTimerOnce(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        cluster.write(IDS, Notebook.REMIND);
+        cluster.snapshot();
+
+        cluster.nodes().forEach(node -> cluster.setClockOffset(node, Duration.ofHours(25)));
+        cluster.restartAll();
+        cluster.settle();
+
+        IDS.forEach(id -> assertEquals("remind reminded", cluster.show(id)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void correctsAllTimersOfAClockThatWasAhead(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        for (Duration offset : List.of(Duration.ofDays(100), Duration.ZERO, Duration.ofHours(25))) {
+            cluster.nodes().forEach(node -> cluster.setClockOffset(node, offset));
+            cluster.restartAll();
+            if (offset.toDays() == 100) {
+                cluster.write(IDS, Notebook.REMIND);
+            }
+            cluster.snapshot();
+        }
+        cluster.settle();
+
+        IDS.forEach(id -> assertEquals("remind reminded", cluster.show(id)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheEventsOfFailedEntitiesUntilTheCodeIsFixed(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        NodeId node = cluster.follower();
+        cluster.faults.put(node, Fault.EVENT_HANDLER);
+        List.of(Notebook.REMIND, Notebook.POISON, "later").forEach(line -> cluster.write(IDS, line));
+        cluster.snapshot();
+        cluster.restart(node);
+        cluster.settle();
+
+        assertEquals(IDS.size(), cluster.statusOf(node).failedEntities().count());
+        assertEquals(
+                Notebook.Written.class.getName(),
+                cluster.statusOf(node).failedEntities().named().get(0).event());
+
+        cluster.faults.clear();
+        cluster.restart(node);
+
+        assertHealthy(cluster);
+        assertEquals("remind poison later", cluster.showOn(node, "id-7"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsAStateThatItsClassRejects(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        cluster.write(List.of("bad"), Notebook.POISON);
+        cluster.snapshot();
+        Notebook.ofClasses = Fault.STATE_CONSTRUCTOR;
+        cluster.restartAll();
+
+        assertThrows(CompletionException.class, () -> cluster.write(List.of("bad"), "two"));
+        assertEquals(1, cluster.statusOf(cluster.leader()).failedEntities().count());
+        assertEquals(List.of(1), cluster.write(List.of("good"), "one"));
+
+        cluster.snapshot();
+        Notebook.ofClasses = Fault.NONE;
+        cluster.restartAll();
+
+        assertEquals("poison", cluster.show("bad"));
+    }
+
+    /** The large state is compared in samples. */
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "true, 200"})
+    void repairsADivergedReplica(boolean isOnDisk, int largeCount) {
+        NotebookCluster cluster = started(isOnDisk);
+        IntStream.range(0, largeCount).forEach(i -> cluster.write(List.of("large-" + i), "x".repeat(30_000)));
+        cluster.snapshot();
+        NodeId node = cluster.follower();
+        cluster.diverging = node;
+        cluster.restart(node);
+        cluster.settle();
+        cluster.write(List.of("id"), "right");
+        cluster.world().runFor(Duration.ofMillis(300));
+        cluster.diverging = null;
+
+        assertTrue(IntStream.range(0, 300).anyMatch(i -> {
+            cluster.world().runFor(Duration.ofMillis(100));
+            return cluster.show("id").equals("right")
+                    && cluster.showOn(node, "id").equals("right");
+        }));
+        cluster.settle();
+        assertHealthy(cluster);
+        assertEquals("right", cluster.showOn(node, "id"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ProtocolVersion.THIRD, ProtocolVersion.FOURTH})
+    void movesToDiskAndBackByRollingRestarts(int version) {
+        NotebookCluster cluster = NotebookCluster.started(SEED, false, version);
+        int count = 0;
+        for (int chance : List.of(1, 0)) {
+            cluster.settings().diskStoreChance(chance);
+            for (NodeId node : cluster.nodes()) {
+                assertEquals(Collections.nCopies(IDS.size(), ++count), cluster.write(IDS, Notebook.REMIND));
+                cluster.snapshot();
+                cluster.restart(node);
+                assertHealthy(cluster);
+            }
+            assertEquals(
+                    chance == 1 && version == ProtocolVersion.FOURTH,
+                    !cluster.filesOf(cluster.nodes().get(0)).isEmpty());
+        }
+    }
+
+    @Test
+    void aLeaderWithACorruptStoreLeavesTheCommandToItsSuccessorAndIsRepaired() {
+        NotebookCluster cluster = started(true);
+        cluster.write(IDS, "one");
+        cluster.snapshot();
+        NodeId node = cluster.leader();
+
+        cluster.processOf(node).orElseThrow().storeProvider().corrupt();
+
+        assertEquals(List.of(2), cluster.write(List.of("id-3"), "two"));
+        assertHealthy(cluster);
+        assertEquals("one two", cluster.showOn(node, "id-3"));
+    }
+
+    @Test
+    void aReplicaWithoutItsFilesServesNothingUntilItHasThoseOfAPeer() {
+        NotebookCluster cluster = started(true);
+        cluster.write(IDS, "one");
+        cluster.snapshot();
+        NodeId node = cluster.follower();
+        cluster.nodes().forEach(each -> cluster.world().node(each).kill());
+        cluster.filesOf(node).clear();
+        cluster.restart(node);
+        cluster.settle();
+
+        assertTrue(cluster.statusOf(node).group().trouble().orElseThrow().contains("is corrupt"));
+        assertThrows(CompletionException.class, () -> cluster.showOn(node, "id-3"));
+
+        cluster.nodes().stream().filter(each -> !each.equals(node)).forEach(cluster::restart);
+        cluster.settle();
+
+        assertHealthy(cluster);
+        assertEquals("one", cluster.showOn(node, "id-3"));
+    }
+}

@@ -1,0 +1,211 @@
+package org.uitto.entity;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.routing.EntityIdPager;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.internal.hosting.ReplicaInstrumentation;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.platform.Platform;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.InterceptedBehavior;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.internal.RaftSettings;
+import org.uitto.testkit.SimulationConfig;
+import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.ClusterSettings;
+import org.uitto.testkit.internal.cluster.ObservedReplica;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.cluster.SimulatedProcess;
+
+/** Three simulated nodes that host {@link Notebook}s in either store, and a client. */
+final class NotebookCluster extends SimulatedCluster {
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final GroupId GROUP = new GroupId(Notebook.KEY.group());
+    private static final NodeId CLIENT = new NodeId("client");
+    private static final SimulationConfig CONFIG = SimulationConfig.of(
+            ConfigFactory.parseString("uitto.erasure.delay = 300 ms").withFallback(Notebook.REGISTRATIONS));
+
+    /** The fault in the code of each node. */
+    final Map<NodeId, Notebook.Fault> faults = new HashMap<>();
+
+    private final Map<NodeId, SimulatedEntityType<Notebook.Command>> types = new HashMap<>();
+
+    /** The node whose event handler appends another line than that of the event, if any. */
+    @Nullable
+    NodeId diverging;
+
+    private NotebookCluster(World world) {
+        super(
+                world,
+                world.boot(CONFIG),
+                nodes("n", 3),
+                new ClusterSettings(
+                                new RaftSettings(
+                                        Duration.ofMillis(100),
+                                        Duration.ofMillis(500),
+                                        Duration.ofSeconds(1),
+                                        Duration.ofMillis(500),
+                                        64_000,
+                                        2,
+                                        256_000,
+                                        100,
+                                        60_000,
+                                        60_000),
+                                Long.MAX_VALUE)
+                        .comparesStates(true)
+                        .keepsEvents(true));
+    }
+
+    static NotebookCluster started(long seed, boolean isOnDisk, int version) {
+        NotebookCluster cluster = new NotebookCluster(World.ofSeed(seed));
+        cluster.settings().diskStoreChance(isOnDisk ? 1 : 0).initialVersion(version);
+        cluster.restart(CLIENT);
+        cluster.restartAll();
+        return cluster;
+    }
+
+    void restart(NodeId machine) {
+        world().node(machine).kill();
+        settings().configure(machine, nodes());
+        startProcess(machine, process -> {
+            var type = new SimulatedEntityType<>(
+                    process.raft(),
+                    Entity.of(
+                            Notebook.KEY,
+                            context -> new Notebook(
+                                    context.getEntityId(),
+                                    faults.getOrDefault(machine, Notebook.Fault.NONE),
+                                    process.system().ignoreRef())));
+            types.put(machine, type);
+            if (!machine.equals(CLIENT)) {
+                type.host();
+            }
+        });
+    }
+
+    void restartAll() {
+        nodes().forEach(this::restart);
+        settle();
+    }
+
+    void settle() {
+        world().runFor(Duration.ofSeconds(5));
+    }
+
+    @Override
+    protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId group) {
+        ReplicaInstrumentation base = super.instrument(process, group);
+        return process.id().equals(diverging)
+                ? new ReplicaInstrumentation(base.observer(), base.raft(), base.replica(), this::diverging)
+                : base;
+    }
+
+    private <C, E, S> ReplicatedBehavior<C, E, S> diverging(ReplicatedBehavior<C, E, S> behavior) {
+        return new InterceptedBehavior<>(behavior, new InterceptedBehavior.Interceptor<C, E, S>() {
+            @Override
+            public Effect<E, S> command(S state, C command, CommandHandler<C, E, S> handler) {
+                return handler.apply(state, command);
+            }
+
+            @Override
+            @SuppressWarnings("unchecked")
+            public S event(S state, E event, EventHandler<S, E> handler) {
+                return handler.apply(
+                        state,
+                        diverging != null && event instanceof EntityEvent.Happened happened
+                                ? (E) happened.withEvent(new Notebook.Written("wrong"))
+                                : event);
+            }
+        });
+    }
+
+    SimulatedEntityType<Notebook.Command> client() {
+        return Objects.requireNonNull(types.get(CLIENT));
+    }
+
+    NodeId leader() {
+        return leaderOf(GROUP).orElseThrow();
+    }
+
+    NodeId follower() {
+        return nodes().stream()
+                .filter(node -> !node.equals(leader()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    <T> T join(CompletionStage<T> stage) {
+        return Platform.of(system().system()).join(stage);
+    }
+
+    /** Sends the commands without waiting in between, and returns the replies. */
+    List<Integer> write(List<String> ids, String line) {
+        return ids.stream()
+                .map(id -> client().<Integer>ask(id, replyTo -> new Notebook.Write(line, replyTo), TIMEOUT))
+                .toList()
+                .stream()
+                .map(this::join)
+                .toList();
+    }
+
+    String show(String id) {
+        return join(client().read(id, Consistency.linearizable(), Notebook.Show::new, TIMEOUT));
+    }
+
+    String showOn(NodeId node, String id) {
+        return join(Objects.requireNonNull(types.get(node)).read(id, Consistency.local(), Notebook.Show::new, TIMEOUT));
+    }
+
+    List<String> list(int pageSize) {
+        var pager = new EntityIdPager(
+                new EntityNode(processOf(CLIENT).orElseThrow().raft()),
+                Notebook.KEY,
+                join(client().layout(TIMEOUT)),
+                TIMEOUT);
+        EntityPage page = join(pager.page(Optional.empty(), pageSize));
+        List<String> ids = new ArrayList<>(page.entityIds());
+        while (page.next().isPresent()) {
+            assertTrue(page.entityIds().size() == pageSize, "Only the last page is shorter");
+            page = join(pager.page(page.next(), pageSize));
+            ids.addAll(page.entityIds());
+        }
+        return ids;
+    }
+
+    void snapshot() {
+        world().runFor(Duration.ofMillis(300));
+        nodes().forEach(node -> tell(
+                node, GROUP, new ReplicaInput.TakeSnapshot(system().system().ignoreRef())));
+        world().runFor(Duration.ofSeconds(1));
+    }
+
+    ReplicaStatus statusOf(NodeId node) {
+        return join(AskPattern.<ReplicaInput, ReplicaStatus>ask(
+                replicaOf(node, GROUP).flatMap(ObservedReplica::ref).orElseThrow(),
+                replyTo -> new ReplicaInput.GetReplicaStatus(replyTo, true),
+                TIMEOUT,
+                system().system().scheduler()));
+    }
+
+    Map<String, byte[]> filesOf(NodeId node) {
+        return world().disks().of(node).storeFiles().byPath();
+    }
+}

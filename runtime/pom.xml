@@ -234,6 +234,7 @@
             <include>org/uitto/testkit/Sequential*.java</include>
             <include>org/uitto/testkit/Story.java</include>
             <include>org/uitto/testkit/package-info.java</include>
+            <include>org/uitto/testkit/entity/*.java</include>
             <include>org/uitto/testkit/persistence/*.java</include>
             <include>org/uitto/tls/Certificates.java</include>
             <include>org/uitto/tls/NodeKeys.java</include>

@@ -28,6 +28,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicaStatus;
@@ -142,6 +143,11 @@ public final class Raft implements Extension {
      */
     public <Command> ActorRef<Command> ref(Class<Command> commands, String name) {
         return proxy(name);
+    }
+
+    /** Like {@link #ref}, for a command that takes effect once, however often it is sent with this key of 1 to 255 characters. */
+    public <Command> IdempotentRef<Command> withIdempotencyKey(Class<Command> commands, String name, String key) {
+        return new IdempotentRef<>(system, ref(commands, name), key);
     }
 
     /**

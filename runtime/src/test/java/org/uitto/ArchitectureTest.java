@@ -34,6 +34,7 @@ import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.events.EventPageSource;
@@ -245,8 +246,10 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("org.uitto.replicated.internal..")
                     .and(not(resideInAPackage("org.uitto.replicated.internal.machine")))
+                    .and(not(resideInAPackage("org.uitto.replicated.internal.idempotency")))
                     .and(not(belongToAnyOf(
                             NestedBehaviorAdapter.class,
+                            KeyedCommand.class,
                             MessageTable.class,
                             PostCommitSideEffect.class,
                             EventPageSource.class,

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -47,6 +48,7 @@ public final class ClusterSharding implements Extension {
     private final Set<EntityTypeInfo> types = new LinkedHashSet<>();
 
     private final List<Consumer<EntityTypeInfo>> typeListeners = new ArrayList<>();
+    private volatile Function<EntityTypeKey<?>, EntityTypeRouter> routers;
 
     /** A request of an entity to its {@linkplain EntityContext#getShard shard}. */
     public interface ShardCommand {}
@@ -61,6 +63,8 @@ public final class ClusterSharding implements Extension {
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
+        this.routers =
+                key -> groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(new EntityNode(system), key));
     }
 
     /** Returns the extension of {@code system}. */
@@ -113,7 +117,12 @@ public final class ClusterSharding implements Extension {
     }
 
     EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
-        return groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(new EntityNode(system), key));
+        return routers.apply(key);
+    }
+
+    /** Replaces the routers, in a simulation whose nodes share this actor system. */
+    void routeWith(Function<EntityTypeKey<?>, EntityTypeRouter> simulated) {
+        routers = simulated;
     }
 
     /**

@@ -23,6 +23,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EntityType;
+import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.Immutable;
 
 /**
@@ -121,6 +122,11 @@ public final class EntityRef<Command> implements InternalRecipientRef<Command>, 
                 replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
                 timeout,
                 system.scheduler());
+    }
+
+    /** Returns a reference whose command takes effect once, however often it is sent with this key of 1 to 255 characters. */
+    public IdempotentRef<Command> withIdempotencyKey(String key) {
+        return new IdempotentRef<>(system, this, key);
     }
 
     /** Runs a read-only command on any replica at the given consistency level; see {@link Raft#read}. */

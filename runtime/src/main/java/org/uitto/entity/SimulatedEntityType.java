@@ -81,6 +81,15 @@ public final class SimulatedEntityType<Command> {
         this.router = new EntityTypeRouter(new EntityNode(raft), entity.typeKey());
     }
 
+    /** Makes the {@link ClusterSharding} of {@code system} send through the type that {@code ofRunningNode} returns. */
+    public static void route(ActorSystem<?> system, Function<EntityTypeKey<?>, SimulatedEntityType<?>> ofRunningNode) {
+        ClusterSharding.get(system).routeWith(key -> ofRunningNode.apply(key).router);
+    }
+
+    public EntityTypeKey<Command> typeKey() {
+        return entity.typeKey();
+    }
+
     /** Like {@link EntityErasure#of}, for this type only. */
     public EntityErasure erasure() {
         return new EntityErasure(router.node(), key -> router);

@@ -148,4 +148,29 @@ public abstract sealed class ReplicationException extends RuntimeException {
             super(message);
         }
     }
+
+    /** The {@linkplain IdempotentRef idempotency key} was used with a different command. This one had no effect. */
+    public static final class IdempotencyKeyReused extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        /** Creates the exception. */
+        public IdempotencyKeyReused(String message) {
+            super(message);
+        }
+    }
+
+    /** A repeat cannot be answered: the command has taken effect with this {@linkplain IdempotentRef idempotency key}, but its reply is not available. */
+    public static final class AlreadyHandled extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        /** Creates the exception. */
+        public AlreadyHandled(String message) {
+            super(message);
+        }
+
+        @Override
+        public boolean isWithoutEffect() {
+            return false;
+        }
+    }
 }

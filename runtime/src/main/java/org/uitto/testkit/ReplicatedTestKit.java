@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.testkit.KitSettings.HandlerChecks;
@@ -96,7 +97,8 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /** Returns the serialization settings of {@code application.conf} on the class path. */
-    static Config serialization() {
+    @InternalApi
+    public static Config serialization() {
         Config application = ConfigFactory.parseResources(ReplicatedTestKit.class.getClassLoader(), "application.conf")
                 .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
         Config kept = ConfigFactory.empty();

@@ -20,6 +20,7 @@ import java.util.TimeZone;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +53,13 @@ public final class StructuralChecksum {
     };
 
     private final Set<String> unchecked;
+    private final Class<?> ignoredRefs;
 
     /** The depths of the objects that enclose the current one, to detect cycles. */
     private final IdentityHashMap<Object, Integer> enclosing = new IdentityHashMap<>(4);
 
-    private StructuralChecksum(Set<String> unchecked) {
+    private StructuralChecksum(Set<String> unchecked, Class<?> ignoredRefs) {
+        this.ignoredRefs = ignoredRefs;
         this.unchecked = unchecked;
     }
 
@@ -66,7 +69,12 @@ public final class StructuralChecksum {
      * @param unchecked nested classes and fields ({@code class.field}) to ignore
      */
     public static long of(Object value, Set<String> unchecked) {
-        return new StructuralChecksum(unchecked).checksum(value, false);
+        return new StructuralChecksum(unchecked, RecipientRef.class).checksum(value, false);
+    }
+
+    /** Returns a checksum of {@code command} in which references to entities count, unlike those to actors. */
+    public static long ofCommand(Object command) {
+        return new StructuralChecksum(Set.of(), ActorRef.class).checksum(command, false);
     }
 
     /** @param mayHideSet whether a list here may have been a set before it was serialized, so that its order means nothing */
@@ -101,7 +109,7 @@ public final class StructuralChecksum {
 
     /** A reference has another address on its own node, and is read as dead letters once its actor has stopped. */
     private boolean isIgnored(Object value) {
-        return value instanceof RecipientRef
+        return ignoredRefs.isInstance(value)
                 || value instanceof org.apache.pekko.actor.ActorRef
                 || value instanceof ClassicActorSystemProvider
                 || value.getClass().isHidden()

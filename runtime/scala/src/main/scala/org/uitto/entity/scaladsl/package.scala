@@ -27,6 +27,9 @@ package object scaladsl {
 
     def typeKey: EntityTypeKey[Command] = asJava.typeKey
 
+    /** Its command takes effect once, however often it is sent. Pekko's `AskPattern` adds `ask` and `askWithStatus`. */
+    def withIdempotencyKey(key: String): RecipientRef[Command] = asJava.withIdempotencyKey(key)
+
     def ask[Reply](command: ActorRef[Reply] => Command)(implicit timeout: Timeout): Future[Reply] =
       asJava.ask[Reply](command(_), timeout.duration.toJava).asScala
 

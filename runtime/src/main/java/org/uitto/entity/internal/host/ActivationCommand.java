@@ -8,7 +8,7 @@ import org.uitto.entity.internal.actor.EntityActor;
  * A command that the leader sends to one of its own entities. It is never serialized.
  *
  * @param actor that of the intended activation; null to start one
- * @param message a {@link Step}, or what the actor has received
+ * @param message a {@link Step}, an unstashed command with an idempotency key, or what the actor has received
  */
 public record ActivationCommand<Command>(
         String entityId, @Nullable EntityActor<?> actor, Object message) implements EntityCommand<Command> {

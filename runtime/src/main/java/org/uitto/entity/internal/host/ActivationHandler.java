@@ -24,10 +24,12 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Stop;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Unhandled;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.UnstashAll;
+import org.uitto.replicated.internal.idempotency.KeyedCall;
 import org.uitto.replicated.internal.machine.Barriers;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 
@@ -213,7 +215,7 @@ final class ActivationHandler<Command> {
         } else if (activation == null
                 || !activation.instance.actor().equals(actor)
                 || !activations.owns(entities, id)) {
-            if (!(message instanceof Step)) {
+            if (!(message instanceof Step || message instanceof KeyedCall)) {
                 actor.drop(message);
             }
             return none;
@@ -223,6 +225,8 @@ final class ActivationHandler<Command> {
             return restart(entities, activation);
         } else if (message == Step.UNSTASH) {
             return unstash(entities, activation);
+        } else if (message instanceof KeyedCall) {
+            return receive(entities, activation, message, Source.STASH);
         } else if (message instanceof ClusterSharding.Passivate<?> request
                 && !request.entity().equals(actor.self())) {
             request.entity().unsafeUpcast().tell(request);
@@ -264,7 +268,12 @@ final class ActivationHandler<Command> {
             return none;
         }
         activations.next(activation, Step.UNSTASH);
-        return receive(entities, activation, next.decode(codec), Source.STASH);
+        Object command = next.decode(codec);
+        if (command instanceof KeyedCommand) { // The row of its key must be loaded and checked first.
+            activations.next(activation, command);
+            return none;
+        }
+        return receive(entities, activation, command, Source.STASH);
     }
 
     private Effect<EntityEvent, EntityTable> passivate(EntityTable entities, Activation<Command> activation) {
@@ -296,7 +305,7 @@ final class ActivationHandler<Command> {
         if (activation == null) {
             return;
         }
-        if (!(command.message() instanceof Step)) {
+        if (!(command.message() instanceof Step || command.message() instanceof KeyedCommand)) {
             activation.instance.actor().drop(command.message());
         }
         activations.logDrop(activation, command.message(), "it was rejected: " + reason);

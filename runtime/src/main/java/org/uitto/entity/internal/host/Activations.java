@@ -23,6 +23,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 
@@ -127,7 +128,7 @@ final class Activations<Command> {
     }
 
     /** Makes {@code step} the next command of the entity. */
-    void next(Activation<Command> activation, Step step) {
+    void next(Activation<Command> activation, Object step) {
         mailboxes.addFirst(new ActivationCommand<>(activation.id, activation.instance.actor(), step));
     }
 
@@ -298,7 +299,7 @@ final class Activations<Command> {
     void drop(Activation<Command> activation, Activation.StashedCommand stashed, String reason) {
         Object command = stashed.command();
         try {
-            command = stashed.decode(KryoCodec.get(context.system()));
+            command = KeyedCommand.unwrap(stashed.decode(KryoCodec.get(context.system())));
         } catch (IllegalStateException e) {
             LOG.error("Entity {} of {} drops a stashed command", activation.id, definition.key.name(), e);
         }

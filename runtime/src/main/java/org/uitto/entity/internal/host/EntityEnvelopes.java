@@ -14,11 +14,20 @@ import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.NumberedEventSerializer;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.internal.idempotency.KeyTask;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 
 /** Reads the entity ids in the commands and events of a group. */
 enum EntityEnvelopes implements EntityAddressing {
     INSTANCE;
+
+    /** Returns what {@code command} passes to the handler of an entity, or else {@code command}. */
+    static Object messageIn(Object command) {
+        if (command instanceof ShardingEnvelope<?> envelope) {
+            return envelope.message();
+        }
+        return command instanceof ActivationCommand<?> own ? own.message() : command;
+    }
 
     @Override
     public @Nullable String addresseeOf(Object command) {
@@ -26,6 +35,8 @@ enum EntityEnvelopes implements EntityAddressing {
             return envelope.entityId();
         } else if (command instanceof Addressed addressed) {
             return addressed.entityId();
+        } else if (command instanceof KeyTask task) {
+            return task.entityId();
         } else if (command instanceof ActivationCommand<?> own) {
             return own.entityId();
         } else if (command instanceof EntityCommand.Delete<?> delete) {

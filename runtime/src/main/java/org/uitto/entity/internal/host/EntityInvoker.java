@@ -20,6 +20,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.idempotency.KeyedCall;
 
 /** Runs the command handler of one entity, and turns its events and timers into events of the group. */
 final class EntityInvoker<Command> {
@@ -135,17 +136,22 @@ final class EntityInvoker<Command> {
         }
 
         Effect<EntityEvent, EntityTable> handle(Command command, ActivationHandler.Source source) {
-            Optional<Runnable> signals = initialSignals();
             if (leader == null) {
-                return instance.behavior().handle(entity.state(), command, this, signals);
+                return runHandler(command);
             }
-            instance.actor().onMessage(command);
-            return leader.complete(
-                    entities,
-                    instance,
-                    command,
-                    source,
-                    instance.behavior().handle(entity.state(), command, this, signals));
+            return command instanceof KeyedCall call
+                    ? leader.complete(entities, instance, call.command(), source, call.apply(this::runHandler))
+                    : leader.complete(entities, instance, command, source, runHandler(command));
+        }
+
+        @SuppressWarnings("unchecked") // Its references accept only commands.
+        private Effect<EntityEvent, EntityTable> runHandler(Object message) {
+            Command command = (Command) message;
+            Optional<Runnable> signals = initialSignals();
+            if (leader != null) {
+                instance.actor().onMessage(command);
+            }
+            return instance.behavior().handle(entity.state(), command, this, signals);
         }
 
         @Override

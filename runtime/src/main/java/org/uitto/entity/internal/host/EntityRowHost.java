@@ -59,6 +59,18 @@ record EntityRowHost(EntityTypeKey<?> key, int configuredGroups) implements RowH
     }
 
     @Override
+    public Object messageIn(Object command) {
+        return EntityEnvelopes.messageIn(command);
+    }
+
+    @Override
+    public Object withMessage(Object command, Object message) {
+        return command instanceof ActivationCommand<?> own
+                ? new ActivationCommand<>(own.entityId(), own.actor(), message)
+                : commandFor(((ShardingEnvelope<?>) command).entityId(), message);
+    }
+
+    @Override
     public boolean isInternal(Object command) {
         return command instanceof ActivationCommand || command instanceof EntityCommand.Ring;
     }

@@ -68,6 +68,16 @@ public interface RowHost {
         return message;
     }
 
+    /** Returns what {@code command} passes to the handler of an entity, or else {@code command}. */
+    default Object messageIn(Object command) {
+        return command;
+    }
+
+    /** Replaces the result of {@link #messageIn}. */
+    default Object withMessage(Object command, Object message) {
+        return message;
+    }
+
     /** Returns whether an entity has caused {@code command} itself, so that no client would see its rejection. */
     default boolean isInternal(Object command) {
         return false;

@@ -12,17 +12,17 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactories;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.idempotency.IdempotentStateMachine;
 import org.uitto.replicated.internal.machine.Barriers;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RowHost.Slices;
-import org.uitto.replicated.internal.machine.RowStateMachine;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 
 /** Adds durable messages to the state machine of a replica. Only the leader runs this code: the others just apply its row changes. */
-public final class MessagingStateMachine extends RowStateMachine {
+public final class MessagingStateMachine extends IdempotentStateMachine {
     /**
      * The place of the replica in its cluster.
      *

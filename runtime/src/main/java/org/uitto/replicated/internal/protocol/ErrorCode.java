@@ -16,7 +16,11 @@ public enum ErrorCode {
     /** A member of the group has reached its memory limit. */
     MEMORY_LIMIT(3),
     /** The group has too many undelivered durable messages. */
-    OUTBOX_FULL(4);
+    OUTBOX_FULL(4),
+    /** The idempotency key was used with another command. */
+    KEY_REUSED(8),
+    /** The command with this idempotency key has taken effect, and has no stored reply. */
+    ALREADY_HANDLED(9);
 
     private static final int TAG = 1;
 

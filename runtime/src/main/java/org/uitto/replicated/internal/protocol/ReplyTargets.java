@@ -15,6 +15,7 @@ import org.apache.pekko.pattern.PromiseActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
 import org.uitto.replicated.Envelope;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
  * Finds the reply-to reference of a command: the single {@link ActorRef} returned by one of its no-argument methods,
@@ -93,9 +94,9 @@ public final class ReplyTargets {
                 : !path.name().endsWith(STREAM_NAME);
     }
 
-    /** Returns the command without its envelope. */
+    /** Returns the command without its envelope and its idempotency key. */
     public static Object unwrap(Object command) {
-        return command instanceof Envelope envelope ? envelope.message() : command;
+        return KeyedCommand.unwrap(command instanceof Envelope envelope ? envelope.message() : command);
     }
 
     private static Optional<Accessor> methodOf(Class<?> type) {

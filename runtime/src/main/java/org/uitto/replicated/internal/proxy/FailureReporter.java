@@ -34,6 +34,8 @@ final class FailureReporter {
             case SLICES_MOVED -> new ReplicationException.SlicesMoved(failed.message());
             case OUTBOX_FULL -> new ReplicationException.OutboxFull(failed.message());
             case MEMORY_LIMIT -> new ReplicationException.MemoryLimitReached(failed.message());
+            case KEY_REUSED -> new ReplicationException.IdempotencyKeyReused(failed.message());
+            case ALREADY_HANDLED -> new ReplicationException.AlreadyHandled(failed.message());
             case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
         };
     }

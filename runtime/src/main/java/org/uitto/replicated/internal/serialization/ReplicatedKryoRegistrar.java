@@ -21,6 +21,7 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
@@ -95,6 +96,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         ActorRefSerializer refs = registrations.actorRefs();
         KryoLimits limits = registrations.limits();
         MessageRegistry messages = new MessageRegistry(registrations);
+        registrations.register(KeyedCommand.class, 640);
         addCommands(messages, refs, limits);
         addSessions(messages, refs);
         addReads(messages, refs, limits);

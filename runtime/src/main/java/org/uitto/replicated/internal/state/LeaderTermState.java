@@ -465,6 +465,10 @@ public final class LeaderTermState<Command, Event, State> {
             return true;
         } catch (SlicesMovedException e) {
             rejection = e.rejection();
+        } catch (ReplicationException.IdempotencyKeyReused e) {
+            rejection = new Rejection(ErrorCode.KEY_REUSED, String.valueOf(e.getMessage()));
+        } catch (ReplicationException.AlreadyHandled e) {
+            rejection = new Rejection(ErrorCode.ALREADY_HANDLED, String.valueOf(e.getMessage()));
         } catch (ReplicationException.OutboxFull e) {
             rejection = new Rejection(ErrorCode.OUTBOX_FULL, String.valueOf(e.getMessage()));
         } catch (CodecException | RoundTripCheck.RoundTripException e) {

@@ -22,6 +22,7 @@ import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
+import org.uitto.replicated.ReplicationException;
 
 /** The HTTP API of the shop. */
 final class ShopRoutes extends AllDirectives {
@@ -70,7 +71,13 @@ final class ShopRoutes extends AllDirectives {
 
     private Route change(
             EntityRef<Cart.Command> cart, Function<ActorRef<StatusReply<Cart.Summary>>, Cart.Command> command) {
-        return onSuccess(cart.askWithStatus(command, TIMEOUT), this::json);
+        return optionalHeaderValueByName(
+                "Idempotency-Key",
+                key -> onSuccess(
+                        key.isPresent()
+                                ? cart.withIdempotencyKey(key.get()).askWithStatus(command, TIMEOUT)
+                                : cart.askWithStatus(command, TIMEOUT),
+                        this::json));
     }
 
     private Route json(Object value) {
@@ -80,6 +87,9 @@ final class ShopRoutes extends AllDirectives {
     private Route failure(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof ReplicationException.IdempotencyKeyReused) {
+            return complete(StatusCodes.UNPROCESSABLE_CONTENT, cause.getMessage() + "\n");
+        }
         boolean isInvalid = cause instanceof StatusReply.ErrorMessage || cause instanceof IllegalArgumentException;
         return complete(
                 isInvalid ? StatusCodes.BAD_REQUEST : StatusCodes.SERVICE_UNAVAILABLE, cause.getMessage() + "\n");

@@ -1,0 +1,84 @@
+package org.uitto.replicated;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.pattern.StatusReply;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+
+/**
+ * A reference that sends commands with one idempotency key; see {@code EntityRef.withIdempotencyKey} and {@code Raft.withIdempotencyKey}. For
+ * {@code uitto.idempotency.expire-after}, a repeat of the command from any process gets the first reply and has no effect. Another command fails with
+ * {@link ReplicationException.IdempotencyKeyReused}. Each entity or single actor has its own keys. Immutable, and not serializable.
+ */
+public final class IdempotentRef<Command> implements InternalRecipientRef<Command> {
+    private static final int MAX_KEY_LENGTH = 255;
+
+    private final ActorSystem<?> system;
+    private final RecipientRef<Object> target;
+    private final String key;
+
+    /** Creates a reference to an entity or a proxy. Not for users. */
+    @InternalApi
+    @SuppressWarnings("unchecked") // Both accept commands with keys.
+    public IdempotentRef(ActorSystem<?> system, RecipientRef<Command> target, String key) {
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
+            throw new IllegalArgumentException(
+                    "An idempotency key must have 1 to " + MAX_KEY_LENGTH + " characters, not " + key.length());
+        }
+        this.system = system;
+        this.target = (RecipientRef<Object>) target;
+        this.key = key;
+    }
+
+    /** Sends a command. */
+    @Override
+    public void tell(Command command) {
+        target.tell(KeyedCommand.of(key, command));
+    }
+
+    /** Sends a command and waits for the reply. After any failure, it is safe to send it again. */
+    public <Reply> CompletionStage<Reply> ask(Function<ActorRef<Reply>, Command> command, Duration timeout) {
+        return AskPattern.ask(this, command::apply, timeout, system.scheduler());
+    }
+
+    /** Like {@link #ask}, but unwraps a {@link StatusReply}. An error reply is repeated like any other. */
+    public <Reply> CompletionStage<Reply> askWithStatus(
+            Function<ActorRef<StatusReply<Reply>>, Command> command, Duration timeout) {
+        return AskPattern.askWithStatus(this, command::apply, timeout, system.scheduler());
+    }
+
+    /** Returns the provider of the references for asks. Not for users. */
+    @InternalApi
+    @Override
+    public ActorRefProvider provider() {
+        return ((ExtendedActorSystem) system.classicSystem()).provider();
+    }
+
+    /** Returns false. Not for users. */
+    @InternalApi
+    @Override
+    public boolean isTerminated() {
+        return false;
+    }
+
+    /** Returns the prefix of the names of the references for asks. Not for users. */
+    @InternalApi
+    @Override
+    public String refPrefix() {
+        return "idempotent";
+    }
+
+    @Override
+    public String toString() {
+        return target + " with an idempotency key";
+    }
+}

@@ -1,0 +1,16 @@
+package org.uitto.replicated.internal.idempotency;
+
+import java.util.List;
+import java.util.function.Function;
+import org.uitto.replicated.internal.machine.RowsChanged.Change;
+import org.uitto.store.internal.rows.RowKey;
+import org.uitto.store.internal.rows.Rows;
+
+/**
+ * A command with which the leader maintains the rows of keys. It is never serialized.
+ *
+ * @param entityId the entity whose rows it changes; empty if there is no single one
+ * @param reads the stored rows that it reads
+ * @param changes computes the changes from the speculative rows
+ */
+public record KeyTask(String entityId, List<RowKey> reads, Function<Rows, List<Change>> changes) {}

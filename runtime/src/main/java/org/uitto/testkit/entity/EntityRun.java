@@ -1,0 +1,140 @@
+package org.uitto.testkit.entity;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityGroup;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.replicated.IdempotentRef;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.DetectedBug;
+import org.uitto.testkit.internal.cluster.EntityTypesCluster;
+import org.uitto.testkit.internal.cluster.PlannedFault;
+import org.uitto.testkit.internal.cluster.RunPlan;
+
+/** One run of an {@link EntityTestKit}, as its script sees it. Virtual time passes only in the methods that wait. Not thread-safe. */
+public final class EntityRun {
+    private static final Duration FAULTS_DURATION = Duration.ofMinutes(1);
+
+    /** The planned faults are repeated at this interval, which leaves time to recover. */
+    private static final Duration FAULTS_INTERVAL = Duration.ofSeconds(15);
+
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    private final EntityTypesCluster cluster;
+    private final World world;
+    private final SeededRandom random;
+    private final List<CompletionStage<?>> submitted = new ArrayList<>();
+    private long commandCount;
+
+    EntityRun(EntityTypesCluster cluster, RunPlan plan) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.random = world.random("script");
+        settle();
+        cluster.faults().activate(plan.isRough(), UnaryOperator.identity());
+        for (long nanos = 0; nanos < FAULTS_DURATION.toNanos(); nanos += FAULTS_INTERVAL.toNanos()) {
+            for (PlannedFault fault : plan.faults()) {
+                world.after(nanos + fault.atNanos(), () -> cluster.faults().inject(fault));
+            }
+        }
+        world.after(FAULTS_DURATION, cluster.faults()::healAll);
+    }
+
+    /** Returns the only source of randomness that the script may use. */
+    public SeededRandom random() {
+        return random;
+    }
+
+    /** Returns the reference that a client has. Its commands are not retried, and so may fail because of a fault. */
+    public <Command> EntityRef<Command> entityRefFor(EntityTypeKey<Command> typeKey, String entityId) {
+        return ClusterSharding.get(cluster.system().system()).entityRefFor(typeKey, entityId);
+    }
+
+    /** Sends a command with an idempotency key, and retries it until it has a reply or is rejected. Does not wait. */
+    public <Command, Reply> CompletionStage<Reply> submit(
+            EntityTypeKey<Command> typeKey, String entityId, Function<ActorRef<Reply>, Command> command) {
+        IdempotentRef<Command> ref = entityRefFor(typeKey, entityId).withIdempotencyKey("simulated-" + ++commandCount);
+        CompletionStage<Reply> reply = retry(() -> ref.ask(command, TIMEOUT));
+        submitted.add(reply);
+        return reply;
+    }
+
+    /** Like {@link #submit}, but waits for the reply. */
+    public <Command, Reply> Reply ask(
+            EntityTypeKey<Command> typeKey, String entityId, Function<ActorRef<Reply>, Command> command) {
+        return await(submit(typeKey, entityId, command));
+    }
+
+    /** Starts to move the slices from {@code firstSlice} to the end of their group into a new group. A fault may cancel the split, which fails the result. */
+    public CompletionStage<EntityGroup> split(EntityTypeKey<?> typeKey, int firstSlice) {
+        return cluster.typeOnRunningNode(typeKey).split(firstSlice, LIMIT.dividedBy(2));
+    }
+
+    /** Lets time pass. */
+    public void runFor(Duration time) {
+        world.runFor(time);
+    }
+
+    /** Waits for a result, and throws a {@link CompletionException} if it is a failure. */
+    public <T> T await(CompletionStage<T> stage) {
+        submitted.remove(stage);
+        CompletableFuture<T> result = CompletionStageConverter.direct(stage).toCompletableFuture();
+        if (!world.runUntil(result::isDone, LIMIT)) {
+            throw new DetectedBug(
+                    DetectedBug.Kind.NO_ANSWER,
+                    "No reply within " + LIMIT.toSeconds() + " s. Does a command handler forget to reply?");
+        }
+        return result.join();
+    }
+
+    /** Ends the faults, and waits until all submitted commands have replies, all messages are handled, and the replicas agree. A parked message fails the run. */
+    public void settle() {
+        cluster.faults().healAll();
+        List.copyOf(submitted).forEach(this::await);
+        long endNanos = world.nowNanos() + LIMIT.toNanos();
+        for (Optional<String> pending = cluster.pendingWork(); pending.isPresent(); pending = cluster.pendingWork()) {
+            if (world.nowNanos() > endNanos) {
+                throw new DetectedBug(
+                        DetectedBug.Kind.NO_AGREEMENT,
+                        "The cluster did not settle within " + LIMIT.toSeconds() + " s: " + pending.get());
+            }
+            world.runFor(RETRY_DELAY);
+        }
+    }
+
+    <T> CompletionStage<T> retry(Supplier<CompletionStage<T>> request) {
+        return CompletionStageConverter.direct(request.get()).exceptionallyCompose(failure -> {
+            Throwable cause = StageFailures.causeOf(failure);
+            boolean isTransient = cause instanceof TimeoutException
+                    || (cause instanceof ReplicationException && !(cause instanceof ReplicationException.Rejected));
+            if (!isTransient) {
+                return CompletableFuture.failedFuture(cause);
+            }
+            CompletableFuture<Boolean> delay = new CompletableFuture<>();
+            world.after(RETRY_DELAY, () -> delay.complete(true));
+            return delay.thenCompose(elapsed -> retry(request));
+        });
+    }
+
+    EntityTypesCluster cluster() {
+        return cluster;
+    }
+}

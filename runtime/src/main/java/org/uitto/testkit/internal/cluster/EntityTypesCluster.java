@@ -1,0 +1,180 @@
+package org.uitto.testkit.internal.cluster;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.Raft;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityGroup;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.SimulatedEntityType;
+import org.uitto.internal.hosting.ReplicaInstrumentation;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.platform.Platform;
+import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.testkit.Coverage;
+import org.uitto.testkit.SimulationConfig;
+import org.uitto.testkit.Story;
+import org.uitto.testkit.World;
+import org.uitto.testkit.internal.invariants.RaftInvariants;
+import org.uitto.testkit.internal.support.InjectedBug;
+
+/** A simulated cluster whose nodes host an application's entity types, and one client. */
+public final class EntityTypesCluster extends SimulatedCluster {
+    private static final NodeId CLIENT = new NodeId("client");
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
+
+    private final List<? extends Entity<?, ?>> entities;
+    private final Map<NodeId, Map<String, SimulatedEntityType<?>>> types = new HashMap<>();
+    private final Story story;
+    private final FaultInjector faults;
+
+    /** Starts the nodes and the client. */
+    public EntityTypesCluster(
+            World world,
+            SimulationConfig config,
+            int nodeCount,
+            Function<ActorSystem<?>, List<? extends Entity<?, ?>>> entities) {
+        super(
+                world,
+                world.boot(config),
+                nodes("n", nodeCount),
+                new ClusterSettings(
+                        ClusterSettings.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
+                        world.random("snapshots").between(500, 20_000)));
+        this.story = new Story(nodes().stream().map(NodeId::value).toList());
+        this.faults = new FaultInjector(this, this::start, story, false, new Coverage());
+        SimulatedEntityType.route(system().system(), this::typeOnRunningNode);
+        this.entities = entities.apply(system().system());
+        nodes().forEach(this::start);
+        start(CLIENT);
+        world.runUntil(() -> types.size() > nodeCount, REPLY_TIMEOUT);
+    }
+
+    private void start(NodeId machine) {
+        settings().configure(machine, nodes());
+        startProcess(machine, process -> {
+            Map<String, SimulatedEntityType<?>> own = new TreeMap<>();
+            types.put(machine, own);
+            for (Entity<?, ?> entity : entities) {
+                SimulatedEntityType<?> type = new SimulatedEntityType<>(process.raft(), entity);
+                own.put(type.typeKey().name(), type);
+            }
+            if (!machine.equals(CLIENT)) {
+                own.values().forEach(SimulatedEntityType::host);
+            }
+        });
+    }
+
+    /** Returns a type as the node of the current step has it; between steps, as the client has it. */
+    public SimulatedEntityType<?> typeOnRunningNode(EntityTypeKey<?> key) {
+        SimulatedEntityType<?> type = types.getOrDefault(world().runningNode().orElse(CLIENT), Map.of())
+                .get(key.name());
+        if (type == null) {
+            throw new IllegalArgumentException(
+                    "Entity type " + key.name() + " does not run in this simulation. Pass it to EntityTestKit.of.");
+        }
+        return type;
+    }
+
+    public Raft client() {
+        return processOf(CLIENT).orElseThrow().raft();
+    }
+
+    public FaultInjector faults() {
+        return faults;
+    }
+
+    public Story story() {
+        return story;
+    }
+
+    @Override
+    protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId group) {
+        RaftInvariants invariants =
+                Objects.requireNonNullElseGet(checkedGroups().get(group), () -> check(group, nodes()));
+        return observe(
+                process,
+                group,
+                Optional.of(invariants),
+                List.of(faults.observeNextIncarnation(process.id(), InjectedBug.NONE)));
+    }
+
+    /** Runs the simulation to find out what the cluster still has to do; empty if nothing. */
+    public Optional<String> pendingWork() {
+        try {
+            int committedBefore = committedCount();
+
+            for (String group : groups()) {
+                MessageStatus messages = join(client().operations().messages().status(group, REPLY_TIMEOUT));
+                if (messages.parkedCount() > 0) {
+                    throw new DetectedBug(
+                            DetectedBug.Kind.OTHER,
+                            "A message is parked: "
+                                    + join(client().operations().messages().list(group, 1, REPLY_TIMEOUT))
+                                            .problems());
+                } else if (messages.outboxCount() + messages.inboxCount() > 0) {
+                    return Optional.of(group + " has " + messages);
+                } else if (!hasConverged(group)) {
+                    return Optional.of("the replicas of " + group + " have applied different entries");
+                }
+            }
+            // Otherwise a message may have passed from a later group to an earlier one.
+            return committedCount() == committedBefore
+                    ? Optional.empty()
+                    : Optional.of("the entities keep persisting events");
+        } catch (CompletionException e) {
+            return Optional.of(String.valueOf(e.getCause()));
+        }
+    }
+
+    private List<String> groups() {
+        return Objects.requireNonNull(types.get(CLIENT)).values().stream()
+                .flatMap(type -> join(type.layout(REPLY_TIMEOUT)).groups(type.typeKey()).stream())
+                .map(EntityGroup::name)
+                .toList();
+    }
+
+    /** Returns whether all replicas of {@code group} have applied the same entries, and fails if their states differ nevertheless. */
+    private boolean hasConverged(String group) {
+        List<CompletionStage<ReplicaStatus>> asked = nodes().stream()
+                .map(node -> client().operations().status(group, addressOf(node), REPLY_TIMEOUT))
+                .toList();
+        List<ReplicaStatus> replicas = asked.stream().map(this::join).toList();
+        if (replicas.stream().map(ReplicaStatus::appliedIndex).distinct().count() > 1) {
+            return false;
+        }
+        if (replicas.stream()
+                        .map(ReplicaStatus::stateDigest)
+                        .filter(digest -> !digest.isEmpty())
+                        .distinct()
+                        .count()
+                > 1) {
+            throw new DetectedBug(
+                    DetectedBug.Kind.REPLICAS_DIFFER,
+                    "The replicas of " + group
+                            + " differ after the same events. An event handler must depend only on the state and the event.");
+        }
+        return true;
+    }
+
+    private int committedCount() {
+        return checkedGroups().values().stream()
+                .mapToInt(RaftInvariants::committedCount)
+                .sum();
+    }
+
+    private <T> T join(CompletionStage<T> stage) {
+        return Platform.of(system().system()).join(stage);
+    }
+}

@@ -80,7 +80,8 @@ public final class Operations {
         this.search = search;
         this.messages = messages;
         this.backupAdapter = backupAdapter;
-        this.splitChecks = new SplitChecks(new RemoteSplitGroups(system, adminClient, search, hosting.running()));
+        this.splitChecks = new SplitChecks(
+                new RemoteSplitGroups(system, adminClient, search, hosting.running(), hosting.fences()));
     }
 
     /** Returns the API that lists, retries and discards durable messages. */
@@ -116,7 +117,7 @@ public final class Operations {
      */
     public CompletionStage<ErasureStatus> erasureStatus(String name, Optional<String> entityId, Duration timeout) {
         GroupId group = new GroupId(name);
-        ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), timeout);
+        ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), contacts(), timeout);
         return hosting.eventPages(group).committedIndex().thenCompose(query::run);
     }
 

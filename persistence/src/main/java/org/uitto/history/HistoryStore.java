@@ -110,6 +110,12 @@ public final class HistoryStore extends LogJournalActor {
         return relatedPersistenceId(persistenceId, "pending");
     }
 
+    /** Returns all persistence ids under which {@code node} may have pages of {@code group}. */
+    public static List<String> persistenceIds(GroupId group, NodeId node) {
+        String id = persistenceId(group, node);
+        return List.of(id, pendingPersistenceId(id), relatedPersistenceId(id, "rewritten"));
+    }
+
     /** Returns {@code persistenceId} with {@code name} inserted before the node id. */
     static String relatedPersistenceId(String persistenceId, String name) {
         int node = persistenceId.lastIndexOf('/') + 1;

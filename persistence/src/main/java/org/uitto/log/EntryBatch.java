@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public record EntryBatch(LogPosition first, Payloads payloads) {
     public EntryBatch {
-        if (first.index() < 1 || first.term() < 1) {
+        if (first.index() < 1 || (first.term() < 1 && !payloads.isSingle(EntryKind.CONFIGURATION))) {
             throw new IllegalArgumentException(
                     "The term and index of a log entry must be at least 1, but the batch starts at " + first);
         }

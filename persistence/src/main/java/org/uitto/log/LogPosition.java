@@ -6,7 +6,7 @@ package org.uitto.log;
  *
  * <p>Ordered by the up-to-date rule of paper §5.4.1: first by term, then by index.
  *
- * @param term the term in which a leader created the entry; 0 only in {@link #ZERO}
+ * @param term the term in which a leader created the entry; 0 only in {@link #ZERO}, and in the tombstone of a deleted log
  * @param index 1-based; 0 only in {@link #ZERO}
  */
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupSummary.Contents;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.platform.Platform;
@@ -134,7 +135,7 @@ final class BackupJob {
             throws IOException {
         Map<String, List<GroupId>> byEntityType = new TreeMap<>();
         for (GroupId group : groups) {
-            Optional<String> type = EntityTypeCopier.typeOf(group);
+            Optional<String> type = SliceOwners.typeOf(group.value());
             if (type.isPresent()) {
                 byEntityType
                         .computeIfAbsent(type.get(), added -> new ArrayList<>())

@@ -1,10 +1,12 @@
 package org.uitto.backup;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.backup.internal.SliceOwners;
 
 /** Reads which groups an entity type consists of. A service that the entity package provides, because it builds on this one. */
 @InternalApi
@@ -27,4 +29,9 @@ public interface EntityLayoutReader {
 
     /** Reads the current layout of the entity type with this name. */
     CompletionStage<Layout> read(ActorSystem<?> system, String type);
+
+    /** Returns the owners of a type's slices among the nodes at {@code contacts}. Blocks. */
+    default Optional<SliceOwners> owners(ActorSystem<?> system, String type, List<String> contacts) {
+        return Optional.empty();
+    }
 }

@@ -10,8 +10,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.uitto.backup.EntityLayoutReader.Layout;
 import org.uitto.log.GroupId;
 import org.uitto.platform.Platform;
@@ -22,7 +20,6 @@ import org.uitto.platform.Platform;
  * left out. Blocks its thread.
  */
 record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage<Layout>> layouts) {
-    private static final Pattern ENTITY_GROUP = Pattern.compile("entities[0-9]*-(.{1,80})");
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -33,12 +30,6 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
     interface GroupCopier {
         /** Returns the reason if the group cannot be copied. Nothing is appended then. */
         Optional<String> copy(GroupId group, boolean needsSnapshot) throws IOException;
-    }
-
-    /** Returns the entity type that a group of this name would belong to. */
-    static Optional<String> typeOf(GroupId group) {
-        Matcher name = ENTITY_GROUP.matcher(group.value());
-        return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
     /**

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -112,7 +114,10 @@ public final class Restore {
     @InternalApi
     public static void through(ActorSystem<?> system, Config node, BackupChain backup, Supplier<StoreFiles> files)
             throws IOException {
-        new Restore(node, backup, RestoreChoice.USUAL).write(system, files);
+
+        Set<String> all = node.getObject("uitto.members").keySet();
+        new Restore(node, backup, new RestoreChoice(Map.of(RestoreChoice.ALL, all), OptionalInt.empty()))
+                .write(system, files);
     }
 
     private Restored run() throws IOException {

@@ -304,6 +304,11 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         return snapshots().onSaved(snapshot, maxBaseIndex);
     }
 
+    /** Drops retained entries, because the logs of this node exceed their budget. */
+    public final Transition onLogTooLarge(long keptBytes) {
+        return snapshots().trim(keptBytes);
+    }
+
     /** Handles a snapshot that was fetched and stored to replace this node's diverged state. */
     public final Transition onStateFetched(StoredSnapshot snapshot) {
         return snapshot.position().index() > state.commitIndex()

@@ -11,6 +11,7 @@ import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
 import org.uitto.log.StoredSnapshot;
+import org.uitto.log.internal.LogView;
 
 /**
  * Handles snapshots that are completely stored on this node's disk (paper §7 and Figure 13).
@@ -51,6 +52,20 @@ record SnapshotRules(NodeView node, RoleState state) {
             return Transition.to(state);
         }
         return compact(snapshot, Long.MAX_VALUE);
+    }
+
+    /** Shortens the log towards {@code keptBytes}, as far as the current snapshot covers it. */
+    Transition trim(long keptBytes) {
+        LogView log = node.log();
+        long covered =
+                log.snapshot().map(snapshot -> snapshot.position().index()).orElse(0L);
+        if (covered <= log.base().index()) {
+            return Transition.to(state);
+        }
+        long wanted = log.indexBeforeBytes(log.last().index(), keptBytes);
+        // One large batch may be all that is left.
+        long base = wanted > log.base().index() ? Math.min(wanted, covered) : covered;
+        return Transition.to(state).write(new PrefixCompacted(log.snapshot().orElseThrow(), log.positionAt(base)));
     }
 
     private Transition compact(StoredSnapshot snapshot, long maxBaseIndex) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -12,9 +13,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
 import org.uitto.backup.EntityLayoutReader;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.LayoutReader;
+import org.uitto.entity.internal.split.SliceReconciler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 
@@ -27,6 +30,11 @@ public final class BackupLayoutReader implements EntityLayoutReader {
     @Override
     public CompletionStage<Layout> read(ActorSystem<?> system, String type) {
         return read(new EntityNode(system), type);
+    }
+
+    @Override
+    public Optional<SliceOwners> owners(ActorSystem<?> system, String type, List<String> contacts) {
+        return Optional.of(new SliceReconciler(new EntityNode(system), type, contacts));
     }
 
     /** Reads the layout through {@code raft}, which need not be the extension of its actor system. */

@@ -60,6 +60,8 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(SplitCommand.ReleaseSlices.class, 485);
         registrations.register(SplitCommand.CountSlices.class, 486);
         registrations.register(SplitCommand.ListSlices.class, 487);
+        registrations.register(SplitCommand.GetSlices.class, 655);
+        registrations.register(SplitCommand.Slices.class, 656);
         registrations.register(EntityEvent.SplitUpdated.class, 488);
         registrations.register(EntityEvent.SlicesMoved.class, 489);
         registrations.register(EntityCommand.Erase.class, 490);

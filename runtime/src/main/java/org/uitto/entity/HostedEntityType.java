@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import org.uitto.entity.internal.routing.GroupCountStore;
 import org.uitto.entity.internal.split.AutoSplitter;
 import org.uitto.entity.internal.split.Handovers;
 import org.uitto.entity.internal.split.SplitCoordinator;
+import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.internal.admin.SplitChecks.Participation;
 import org.uitto.replicated.Consistency;
@@ -91,6 +93,7 @@ final class HostedEntityType<Command> {
                         this::onCommitted,
                         onLeadership.andThen(coordinator::onLeadership),
                         handovers,
+                        splitStateOf(0),
                         autoSplitter.usageOf(0),
                         new EntityHistory(router, key, layout, 0)));
         running.clear();
@@ -165,8 +168,20 @@ final class HostedEntityType<Command> {
             }
             layout = next;
             store.accept(next);
+            next.pending().ifPresent(this::learnAddresses);
             startOthers();
         }
+    }
+
+    /** Both groups of a split are on its members, which this node's settings need not list. */
+    private void learnAddresses(Split split) {
+        for (int number : List.of(split.parent(), split.number())) {
+            node.checks().learn(GroupLayout.nameOf(key, number), split.members().values());
+        }
+    }
+
+    private SplitHandler.NodeState splitStateOf(int number) {
+        return new SplitHandler.NodeState(node.checks().fenceOf(GroupLayout.nameOf(key, number)), coordinator::problem);
     }
 
     private void logMismatch(int count) {
@@ -211,6 +226,7 @@ final class HostedEntityType<Command> {
                         any -> {},
                         isLeader -> autoSplitter.onLeadership(number, isLeader),
                         handovers,
+                        splitStateOf(number),
                         autoSplitter.usageOf(number),
                         new EntityHistory(router, key, layout, number)));
     }

@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.Patterns;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -54,6 +55,12 @@ public final class Recovery {
 
         /** Returns the {@link RecoveryAgent} of the node at {@code contact}. */
         ActorSelection newBeginnings(String contact);
+
+        /** Returns the owners of an entity type's slices among the nodes at {@code contacts}. Blocks. */
+        @InternalApi
+        default Optional<SliceOwners> ownersOf(String entityType, List<String> contacts) {
+            return Optional.empty();
+        }
 
         /** Sends an order to the node at {@code contact}, and returns its reply. */
         @InternalApi
@@ -115,7 +122,7 @@ public final class Recovery {
 
     /**
      * Executes {@code plan}, provided that the survivors' data has not changed since. The lost nodes are then no longer
-     * members, and stop if they come back.
+     * members, and stop if they come back. A group of entities is {@linkplain #reconcile reconciled} with the other groups of its type.
      *
      * @param timeout how long to wait until all survivors have the data of the first
      */
@@ -138,6 +145,42 @@ public final class Recovery {
                                             .orElse(
                                                     "The nodes' data has changed since the plan was made. Plan the recovery again."));
                 },
+                executor);
+    }
+
+    /**
+     * Repeats the splits that a recovery has lost, in the entity types of {@code actors}. If two groups have the same slices, the earlier group drops
+     * its entities of these slices. Call it after the last recovery, and after one that was interrupted.
+     *
+     * @return the problems that remain, as from {@link #checkSlices}
+     */
+    public CompletionStage<List<String>> reconcile(Collection<String> actors) {
+        return forEachType(actors, type -> access.contactsOf(new GroupId("entities-" + type)), owners -> {
+            owners.reconcile();
+            return owners.problems();
+        });
+    }
+
+    /**
+     * Describes the slices that have no owner or two, and the splits that are stuck, in the entity types of {@code actors}. Changes nothing.
+     *
+     * @param contacts the addresses of the nodes to ask
+     */
+    public CompletionStage<List<String>> checkSlices(Collection<String> actors, List<String> contacts) {
+        return forEachType(actors, type -> contacts, SliceOwners::problems);
+    }
+
+    private CompletionStage<List<String>> forEachType(
+            Collection<String> actors,
+            Function<String, List<String>> contacts,
+            Function<SliceOwners, List<String>> action) {
+        return CompletableFuture.supplyAsync(
+                () -> actors.stream()
+                        .flatMap(actor -> SliceOwners.typeOf(actor).stream())
+                        .distinct()
+                        .flatMap(type -> access.ownersOf(type, contacts.apply(type)).stream())
+                        .flatMap(owners -> action.apply(owners).stream())
+                        .toList(),
                 executor);
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.recovery;
 
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -44,6 +45,9 @@ public sealed interface RecoveryMessage extends NoSerializationVerificationNeede
      * @param successor the identity of that group
      */
     record JoinAnew(GroupId group, GroupIdentity successor, ActorRef<Outcome> replyTo) implements Order {}
+
+    /** Forbids the node's replica to serve {@code slices}, until the node restarts. The node must support protocol version 4. */
+    record Fence(GroupId group, BitSet slices, ActorRef<Outcome> replyTo) implements Order {}
 
     /** Asks the node for the identity of its group, so that an interrupted recovery can be completed. */
     record Identify(GroupId group, ActorRef<Outcome> replyTo) implements Order {}

@@ -1,13 +1,17 @@
 package org.uitto.recovery;
 
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
@@ -52,6 +56,37 @@ final class RecoveryOperation {
     }
 
     RecoveryOutcome run() {
+        List<String> contacts = Stream.concat(
+                        plan.survivors().stream().map(Survivor::contact), access.contactsOf(group).stream())
+                .distinct()
+                .toList();
+        Optional<SliceOwners> owners =
+                SliceOwners.typeOf(plan.actor()).flatMap(type -> access.ownersOf(type, contacts));
+        Optional<String> error = owners.map(type -> type.ownedAfter(plan.actor()))
+                .filter(slices -> !slices.isEmpty())
+                .flatMap(this::fence);
+        if (error.isPresent()) {
+            return new RecoveryOutcome(Result.REFUSED, error.get());
+        }
+        RecoveryOutcome outcome = reconfigure();
+        if (outcome.result() != Result.REFUSED) {
+            owners.ifPresent(SliceOwners::reconcile);
+        }
+        return outcome;
+    }
+
+    /** Keeps the survivors from serving outdated copies of {@code slices} until the cuts are repeated. Returns the error, if any. */
+    private Optional<String> fence(BitSet slices) {
+        return plan.survivors().stream()
+                .map(survivor -> ask(survivor, replyTo -> new RecoveryMessage.Fence(group, slices, replyTo))
+                        .map(Outcome::trouble)
+                        .orElse("Node " + survivor.node() + " did not reply"))
+                .filter(error -> !error.isEmpty())
+                .findFirst()
+                .map(error -> error + ".");
+    }
+
+    private RecoveryOutcome reconfigure() {
         Survivor best = plan.survivors().get(0);
         SortedMap<NodeId, String> survivors = new TreeMap<>();
         plan.survivors().forEach(each -> survivors.put(new NodeId(each.node()), each.contact()));

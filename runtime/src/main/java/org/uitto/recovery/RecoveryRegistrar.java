@@ -7,6 +7,7 @@ import static org.uitto.format.internal.WireFormat.POSITION;
 import static org.uitto.format.internal.WireFormat.TEXT;
 import static org.uitto.format.internal.WireFormat.fields;
 
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
@@ -15,6 +16,7 @@ import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.GroupIdentity;
 import org.uitto.recovery.RecoveryMessage.BeginAgain;
+import org.uitto.recovery.RecoveryMessage.Fence;
 import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Outcome;
@@ -26,6 +28,7 @@ public final class RecoveryRegistrar implements KryoRegistrar {
     private static final int JOIN_ANEW = 247;
     private static final int OUTCOME = 248;
     private static final int IDENTIFY = 249;
+    private static final int FENCE = 657;
 
     /** Called when the actor system starts. */
     public RecoveryRegistrar() {}
@@ -42,6 +45,8 @@ public final class RecoveryRegistrar implements KryoRegistrar {
                 BeginAgain.class, BEGIN_AGAIN, fields(BeginAgain.class, GROUP, POSITION, survivors, ref));
         registrations.register(JoinAnew.class, JOIN_ANEW, fields(JoinAnew.class, GROUP, identity, ref));
         registrations.register(Identify.class, IDENTIFY, fields(Identify.class, GROUP, ref));
+        WireFormat<BitSet> slices = WireFormat.bytes(registrations.limits()).as(BitSet::valueOf, BitSet::toByteArray);
+        registrations.register(Fence.class, FENCE, fields(Fence.class, GROUP, slices, ref));
         registrations.register(Outcome.class, OUTCOME, fields(Outcome.class, TEXT, identityOrZero));
     }
 }

@@ -15,13 +15,14 @@ public record ErasureStatus(boolean isErased, List<Outstanding> outstanding) {
     }
 
     /**
-     * A member that has not completed the erasure.
+     * A member or former member that has not completed the erasure.
      *
+     * @param node its id, or the address of a node that is not a member and does not reply
      * @param reason its current step, or what prevents it from continuing
      */
     public record Outstanding(String group, String node, String reason) {}
 
-    /** Returns whether there is an erasure, and all members have removed its data from their disks. */
+    /** Returns whether there is an erasure, and all nodes have removed its data from their disks. */
     public boolean isComplete() {
         return isErased && outstanding.isEmpty();
     }

@@ -86,7 +86,7 @@ public final class InMemoryLog implements LogView {
         return Optional.ofNullable(snapshot);
     }
 
-    /** The size of the retained entries, including headers. */
+    @Override
     public long lengthBytes() {
         return lengthBytes;
     }

@@ -90,4 +90,7 @@ public interface LogView {
                 && position.index() <= last().index()
                 && termAt(position.index()) == position.term();
     }
+
+    /** Returns the size of the retained entries, including headers. */
+    long lengthBytes();
 }

@@ -188,7 +188,12 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
 
     /** Returns the persistence id of a slot. Each part is stored as a Pekko snapshot of that id. */
     private String slotId(int slot) {
-        return "uitto/" + setup.group() + "/snapshot-" + slot + "/" + setup.node();
+        return slotId(setup.group(), setup.node(), slot);
+    }
+
+    /** Returns the persistence id of slot 0 or 1 of a replica. */
+    public static String slotId(GroupId group, NodeId node, int slot) {
+        return "uitto/" + group + "/snapshot-" + slot + "/" + node;
     }
 
     @Override

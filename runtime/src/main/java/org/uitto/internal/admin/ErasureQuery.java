@@ -1,8 +1,11 @@
 package org.uitto.internal.admin;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -11,21 +14,30 @@ import org.uitto.internal.admin.LeaderSearch.Leader;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.log.internal.Tombstone;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ErasureStatus.Outstanding;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
+import org.uitto.role.GroupStatus;
 
 /**
  * One query of the progress of an erasure. The leader supplies the erasure's index and the members, and each member reports how
- * far it has purged its disk.
+ * far it has purged its disk. All other nodes must have no data of the group.
  *
  * @param entityId empty for the latest erasure in the group
+ * @param nodes the addresses of the cluster's nodes, any of which may be a former member
  * @param timeout the timeout of each request
  */
 public record ErasureQuery(
-        AdminClient adminClient, LeaderSearch search, GroupId group, String entityId, Duration timeout) {
+        AdminClient adminClient,
+        LeaderSearch search,
+        GroupId group,
+        String entityId,
+        List<String> nodes,
+        Duration timeout) {
 
     /** Runs the query. A leader that has not applied {@code readIndex}, a confirmed commit index, may lack the erasure and is not used. */
     public CompletionStage<ErasureStatus> run(long readIndex) {
@@ -53,9 +65,13 @@ public record ErasureQuery(
     }
 
     private CompletionStage<ErasureStatus> askMembers(Configuration configuration, long erasureIndex) {
-        List<CompletableFuture<Optional<Outstanding>>> replies = configuration.members().keySet().stream()
-                .map(node -> askMember(node, configuration.contactOf(node), erasureIndex))
-                .toList();
+        List<CompletableFuture<Optional<Outstanding>>> replies = new ArrayList<>();
+        Set<String> others = new LinkedHashSet<>(search.contacts().apply(group).all());
+        for (NodeId node : configuration.members().keySet()) {
+            replies.add(askMember(node, configuration.contactOf(node), erasureIndex));
+            configuration.contactOf(node).ifPresent(others::remove);
+        }
+        others.forEach(address -> replies.add(askNonMember(address, configuration)));
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
                 .thenApply(all -> new ErasureStatus(
                         true,
@@ -70,6 +86,32 @@ public record ErasureQuery(
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.of("its address is unknown")));
         return reason.thenApply(found -> found.map(text -> new Outstanding(group.value(), node.value(), text)))
                 .toCompletableFuture();
+    }
+
+    private CompletableFuture<Optional<Outstanding>> askNonMember(String address, Configuration members) {
+        return adminClient
+                .groups(address, timeout)
+                .thenCompose(groups -> groups.contains(group)
+                        ? adminClient
+                                .status(group, address, false, timeout)
+                                .thenApply(status -> copyOn(status.group(), members))
+                        : CompletableFuture.completedFuture(Optional.<Outstanding>empty()))
+                .exceptionally(failure -> Optional.of(new Outstanding(
+                                group.value(), address, "no reply from " + address + ", which may be a former member"))
+                        .filter(silent -> nodes.contains(address)))
+                .toCompletableFuture();
+    }
+
+    private Optional<Outstanding> copyOn(GroupStatus replica, Configuration members) {
+        boolean isLoaded = replica.role() != GroupStatus.Role.RECOVERING && replica.role() != GroupStatus.Role.HALTED;
+        boolean isEmpty = replica.lastLog().index() == 0 || replica.lastLog().equals(Tombstone.DELETED);
+        String reason = "it has left the group, and "
+                + (members.version() < ProtocolVersion.FOURTH
+                        ? "deletes its copy only in protocol version 4; run upgrade"
+                        : "has not deleted its copy yet");
+        return members.isMember(replica.node()) || (isLoaded && isEmpty)
+                ? Optional.empty()
+                : Optional.of(new Outstanding(group.value(), replica.node().value(), reason));
     }
 
     private Optional<String> reasonIn(ErasureProgress progress, long erasureIndex) {

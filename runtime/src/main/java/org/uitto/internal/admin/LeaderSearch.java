@@ -26,7 +26,7 @@ import org.uitto.role.GroupStatus.Role;
  */
 public record LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddresses> contacts) {
     /** The address and status of a leader. */
-    record Leader(String contact, GroupStatus status) {}
+    public record Leader(String contact, GroupStatus status) {}
 
     /**
      * Returns the leader with the highest term.
@@ -34,7 +34,7 @@ public record LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddre
      * @param timeout the timeout of each round; a round queries all known addresses in parallel, and the next round the
      *     newly discovered ones
      */
-    CompletionStage<Optional<Leader>> find(GroupId group, Duration timeout) {
+    public CompletionStage<Optional<Leader>> find(GroupId group, Duration timeout) {
         return find(group, contacts.apply(group), contacts.apply(group).all(), new LinkedHashSet<>(), timeout);
     }
 

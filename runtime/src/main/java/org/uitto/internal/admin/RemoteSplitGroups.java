@@ -1,13 +1,16 @@
 package org.uitto.internal.admin;
 
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
+import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -17,12 +20,14 @@ import org.uitto.role.GroupStatus;
  * Gives {@link SplitChecks} access to the replicas of all nodes.
  *
  * @param running a live view of this node's replicas
+ * @param fences a live view of the slices that a recovery has forbidden these replicas to serve
  */
 public record RemoteSplitGroups(
         ActorSystem<?> system,
         AdminClient adminClient,
         LeaderSearch search,
-        Map<GroupId, ActorRef<ReplicaInput>> running) {
+        Map<GroupId, ActorRef<ReplicaInput>> running,
+        Map<GroupId, BitSet> fences) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** Returns the status of the leader; empty if none is found. */
@@ -31,8 +36,16 @@ public record RemoteSplitGroups(
     }
 
     /** Returns the status of the replica at {@code address}; fails if it does not reply. */
-    CompletionStage<GroupStatus> status(String group, String address) {
-        return adminClient.status(new GroupId(group), address, false, TIMEOUT).thenApply(ReplicaStatus::group);
+    CompletionStage<ReplicaStatus> status(String group, String address) {
+        return adminClient.status(new GroupId(group), address, false, TIMEOUT);
+    }
+
+    /** Returns the groups of the node at {@code address}; empty if it does not reply. */
+    CompletableFuture<Optional<Groups>> directory(String address) {
+        return adminClient
+                .directory(address, TIMEOUT)
+                .handle((groups, failure) -> Optional.ofNullable(groups))
+                .toCompletableFuture();
     }
 
     /** Returns the status of this node's replica; empty if it has none or that does not reply. */

@@ -3,21 +3,30 @@ package org.uitto.internal.admin;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.node.GroupDirectory.Groups;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 
@@ -47,6 +56,35 @@ public final class SplitChecks {
 
     public SplitChecks(RemoteSplitGroups groups) {
         this.groups = groups;
+    }
+
+    /** Adds addresses at which to look for {@code group}, whose members this node's settings need not list. */
+    public void learn(String group, Collection<String> addresses) {
+        groups.search().contacts().apply(new GroupId(group)).learn(addresses);
+    }
+
+    /** Supplies the slices that a recovery has forbidden this node's replica to serve; null if there are none. */
+    public Supplier<@Nullable BitSet> fenceOf(String group) {
+        GroupId id = new GroupId(group);
+        return () -> groups.fences().get(id);
+    }
+
+    /** Returns the groups that the nodes at {@code contacts} run; none if a node does not support protocol version 4. */
+    public CompletionStage<Set<String>> groupsOn(Collection<String> contacts) {
+        List<CompletableFuture<Optional<Groups>>> replies =
+                contacts.stream().map(groups::directory).toList();
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                .thenApply(done -> {
+                    List<Groups> nodes = replies.stream()
+                            .flatMap(reply -> reply.join().stream())
+                            .toList();
+                    return nodes.stream().anyMatch(node -> node.version().isEmpty())
+                            ? Set.of()
+                            : nodes.stream()
+                                    .flatMap(node -> node.groups().stream())
+                                    .map(GroupId::value)
+                                    .collect(Collectors.toSet());
+                });
     }
 
     public CompletionStage<Participation> participation(String group) {
@@ -109,14 +147,14 @@ public final class SplitChecks {
 
     /**
      * Returns whether the new group has bootstrapped on nodes that will all get its state from the parent. A group with a
-     * snapshot is not new, but left over from an earlier history of the type. Upgrades the group to its parent's protocol version first.
+     * snapshot is not new, but left over from an earlier history of the type. Gives the group its parent's protocol version and learners first.
      */
     public CompletionStage<Boolean> isReadyForCut(String parent, String group) {
         return groups.leader(parent)
                 .thenCombine(
                         groups.leader(group),
                         (from, to) -> from.isPresent() && to.isPresent() && canInherit(from.get(), to.get())
-                                ? inheritVersion(from.get(), to.get())
+                                ? inherit(from.get(), to.get())
                                 : completedFuture(false))
                 .thenCompose(isReady -> isReady);
     }
@@ -130,13 +168,41 @@ public final class SplitChecks {
                         .containsAll(child.configuration().voters());
     }
 
-    /** Returns whether the child has its parent's protocol version, and requests it if not. Members of the parent support it. */
-    private CompletionStage<Boolean> inheritVersion(GroupStatus parent, GroupStatus child) {
-        int version = parent.configuration().version();
-        return child.configuration().version() >= version
+    /** Returns whether the child has its parent's protocol version and learners, and requests them if not. */
+    private CompletionStage<Boolean> inherit(GroupStatus parent, GroupStatus child) {
+        Configuration from = parent.configuration();
+        Configuration to = child.configuration();
+        // The version comes first, because a learner that is down would prevent an upgrade.
+        MembershipChange change = to.version() < from.version()
+                ? MembershipChange.NONE.agreeingOn(from.version())
+                : missingLearners(from, to);
+        return change.equals(MembershipChange.NONE)
                 ? completedFuture(true)
-                : groups.changeMembers(child.group().value(), MembershipChange.NONE.agreeingOn(version))
-                        .thenApply(outcome -> false);
+                : groups.changeMembers(child.group().value(), change).thenApply(outcome -> false);
+    }
+
+    private static MembershipChange missingLearners(Configuration parent, Configuration child) {
+        MembershipChange change = MembershipChange.NONE;
+        for (NodeId node : parent.members().keySet()) {
+            if (isLearner(parent, node) && !child.isMember(node)) {
+                change = change.addingLearner(node, new Member(parent.contactOf(node), Optional.empty()));
+            }
+        }
+        return change;
+    }
+
+    /** Returns whether a member neither votes nor is about to. */
+    private static boolean isLearner(Configuration members, NodeId node) {
+        return !members.isVoter(node) && !members.target().contains(node);
+    }
+
+    /** Returns whether a member of {@code group} that replies is taking a snapshot. */
+    public CompletionStage<Boolean> isTakingSnapshot(String group) {
+        return requireLeader(group)
+                .thenCompose(leader -> LeaderSearch.contactsIn(leader).stream()
+                        .map(address -> groups.status(group, address)
+                                .handle((status, failure) -> status != null && status.snapshotUnderWay()))
+                        .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr)));
     }
 
     /**
@@ -162,6 +228,7 @@ public final class SplitChecks {
         return leader.configurationIndex() > 0
                 && leader.commitIndex() >= leader.configurationIndex()
                 && leader.peers().stream()
+                        .filter(peer -> !isLearner(leader.configuration(), peer.node()))
                         .allMatch(peer -> peer.matchIndex() >= leader.configurationIndex()
                                 && peer.standing() != PeerStatus.Standing.NEWCOMER
                                 && peer.standing() != PeerStatus.Standing.FORGETFUL);
@@ -169,7 +236,7 @@ public final class SplitChecks {
 
     /**
      * Returns the members of a new group that could still need the handover, and asks them for snapshots. An empty list
-     * means that every present and future member has, or will get, a snapshot.
+     * means that every present and future member has, or will get, a snapshot. A learner that is down gets it from the leader later.
      *
      * @return fails with an {@link IllegalStateException} if the group has no leader, or its leader or members change
      */
@@ -206,11 +273,13 @@ public final class SplitChecks {
         CompletionStage<List<String>> all = completedFuture(List.of());
         for (Map.Entry<NodeId, Member> member : leader.configuration().members().entrySet()) {
             String address = member.getValue().contact().orElse("");
-            CompletionStage<GroupStatus> status =
-                    member.getKey().equals(leader.node()) ? completedFuture(leader) : groups.status(group, address);
+            CompletionStage<GroupStatus> status = member.getKey().equals(leader.node())
+                    ? completedFuture(leader)
+                    : groups.status(group, address).thenApply(ReplicaStatus::group);
             all = all.thenCombine(
-                    status.handle((own, failure) ->
-                            own != null && own.node().equals(member.getKey()) && isDurablyCompacted(own)),
+                    status.handle((own, failure) -> own == null
+                            ? isLearner(leader.configuration(), member.getKey())
+                            : own.node().equals(member.getKey()) && isDurablyCompacted(own)),
                     (nodes, isCompacted) -> {
                         if (isCompacted) {
                             return nodes;

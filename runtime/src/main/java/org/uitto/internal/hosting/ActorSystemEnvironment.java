@@ -2,6 +2,7 @@ package org.uitto.internal.hosting;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -20,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
 import org.uitto.access.InboundConnections;
 import org.uitto.backup.EntityLayoutReader;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.logging.ClusterEventLog;
 import org.uitto.internal.logging.GroupMdc;
@@ -170,11 +172,19 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
 
     @Override
     public CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
+        return layoutReader().read(system, entityType);
+    }
+
+    @Override
+    public Optional<SliceOwners> ownersOf(String entityType, List<String> contacts) {
+        return layoutReader().owners(system, entityType, contacts);
+    }
+
+    private static EntityLayoutReader layoutReader() {
         return ServiceLoader.load(EntityLayoutReader.class, EntityLayoutReader.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/"
-                        + EntityLayoutReader.class.getName() + ". Keep that file when you repackage Uitto."))
-                .read(system, entityType);
+                        + EntityLayoutReader.class.getName() + ". Keep that file when you repackage Uitto."));
     }
 
     @Override

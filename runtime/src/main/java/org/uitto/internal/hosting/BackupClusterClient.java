@@ -19,6 +19,7 @@ import org.uitto.backup.BackupCluster;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.KeeperMessage;
 import org.uitto.backup.internal.RepeatedAsk;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.backup.internal.source.LogTail;
 import org.uitto.internal.admin.AdminClient;
@@ -118,6 +119,11 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     @Override
     public CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
         return environment.layoutOf(entityType);
+    }
+
+    @Override
+    public Optional<SliceOwners> ownersOf(String entityType, List<String> contacts) {
+        return environment.ownersOf(entityType, contacts);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.uitto.internal.hosting;
 
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class HostedGroups {
     private final SortedMap<GroupId, ActorRef<ReplicaInput>> running = new ConcurrentSkipListMap<>();
 
     private final Set<GroupId> hidden = ConcurrentHashMap.newKeySet();
+    private final Map<GroupId, BitSet> fences = new ConcurrentHashMap<>();
 
     // The fields below are guarded by this object's lock.
     private final Map<GroupId, Lifecycle> groups = new HashMap<>();
@@ -231,5 +233,10 @@ final class HostedGroups {
     /** Returns a live view of the running replicas, sorted by group name. */
     SortedMap<GroupId, ActorRef<ReplicaInput>> running() {
         return Collections.unmodifiableSortedMap(running);
+    }
+
+    /** Returns the slices that a recovery has forbidden each replica to serve. */
+    Map<GroupId, BitSet> fences() {
+        return fences;
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -172,5 +173,10 @@ public final class LocalReplicaRunner {
     /** Returns a reader of the committed events of {@code group}, from the local replica or any other. */
     public EventPageSource eventPages(GroupId group) {
         return events.eventPages(group);
+    }
+
+    /** Returns a live view of the slices that a recovery has forbidden each replica to serve. */
+    public Map<GroupId, BitSet> fences() {
+        return hosted.fences();
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
@@ -10,14 +11,15 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.slf4j.Logger;
 import org.uitto.backup.EntityLayoutReader;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.node.ClusterClock;
 import org.uitto.node.internal.Remoting;
 import org.uitto.reach.Lookout;
-import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.Stores;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
  * Everything that a node or client takes from its process: settings, clocks, randomness, network and top-level actors. Its disk is
@@ -72,6 +74,9 @@ public interface NodeEnvironment {
 
     /** Reads which groups an entity type consists of. The entity layer builds on hosting, which therefore cannot call it. */
     CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType);
+
+    /** See {@link EntityLayoutReader#owners}. */
+    Optional<SliceOwners> ownersOf(String entityType, List<String> contacts);
 
     /** Spawns an actor that this node cannot work without, on the dispatcher of the Raft actors. */
     default <T> ActorRef<T> spawnService(Behavior<T> behavior, String name) {

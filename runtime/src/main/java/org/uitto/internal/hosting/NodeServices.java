@@ -46,7 +46,8 @@ final class NodeServices {
                         group -> replicaOf(group).map(ActorRef::path), this::stateError, events::retainedEvents),
                 BackupSource.NAME);
         environment.spawnService(
-                RecoveryAgent.create(new AgentSetup(settings.node().orElseThrow(), whileStopped, this::commitIndex)),
+                RecoveryAgent.create(new AgentSetup(
+                        settings.node().orElseThrow(), whileStopped, this::commitIndex, hosted.fences())),
                 RecoveryAgent.NAME);
         LeaderPlacement.Policy policy =
                 settings.leaders().policy(settings.raft().electionTimeoutMin().toMillis());

@@ -65,6 +65,11 @@ final class RemoteReplicas implements ReplicaLocator {
     }
 
     @Override
+    public int localHistory() {
+        return contacts.localHistory();
+    }
+
+    @Override
     public void learn(List<String> members) {
         contacts.learn(members);
         silentSinceNanos = Optional.empty();

@@ -6,11 +6,12 @@ import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
+import org.uitto.log.internal.Tombstone;
 import org.uitto.role.internal.RoleObserver;
 
 /**
  * Frees the state of a replica whose node was removed from the group. The replica restarts without loading its state,
- * and restarts with it when the node becomes a member again. Its data on disk is not affected. Observes one start of a
+ * and restarts with it when the node becomes a member again. {@link RemovalCheck} deletes its data later. Observes one start of a
  * replica.
  */
 public final class RemovalObserver implements RoleObserver {
@@ -41,7 +42,9 @@ public final class RemovalObserver implements RoleObserver {
     @Override
     public void onStarted(RoleState initial, LogView log) {
         readConfiguration(log);
-        isStateless = !isMember && log.configurationAt(log.last().index()).isPresent();
+        isStateless = !isMember
+                && !Tombstone.endsAt(log.last())
+                && log.configurationAt(log.last().index()).isPresent();
     }
 
     @Override

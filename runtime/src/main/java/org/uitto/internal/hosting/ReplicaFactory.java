@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,6 +19,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.logging.RoleChangePublisher;
 import org.uitto.internal.settings.PersistencePluginStarter;
 import org.uitto.internal.settings.SettingException;
@@ -65,8 +67,11 @@ final class ReplicaFactory {
     private final ActorRef<StartPermitter.Message> startPermitter;
     private final ComparisonBudget comparisons;
     private final ClusterVersion clusterVersion;
+    private final LogBudget logBudget;
+    private final LeaderSearch search;
     private final Map<GroupId, GroupContacts> localContacts = new ConcurrentHashMap<>();
     private final Set<GroupId> awaitingStartPermit = ConcurrentHashMap.newKeySet();
+    private final Map<GroupId, ReplicaDeletion.Order> deletions = new ConcurrentHashMap<>();
     private boolean isDataPrepared;
 
     ReplicaFactory(
@@ -97,6 +102,8 @@ final class ReplicaFactory {
                 "uitto-turns");
         this.comparisons = new ComparisonBudget(
                 settings.comparisonInterval(), settings.raft().quiesceAfter(), environment::nanoTime);
+        this.logBudget = new LogBudget(system, hosted);
+        this.search = new LeaderSearch(admin, proxies::contactsOf);
         this.clusterVersion = new ClusterVersion(
                 this::openVersionStore, () -> hosted.running().keySet(), awaitingStartPermit::contains);
         environment.spawnService(
@@ -171,12 +178,22 @@ final class ReplicaFactory {
     /** Returns the replica of {@code actor} for any incarnation number. */
     IntFunction<Behavior<ReplicaInput>> replicaOf(ReplicaDefinition actor, ReplicatedBehavior<?, ?, ?> behavior) {
         Configuration bootstrap = bootstraps.configuration(actor);
-        return number -> new Incarnation(actor.group(), number, bootstrap, behavior).replica();
+        return number -> {
+            ReplicaDeletion.Order deletion = deletions.remove(actor.group());
+            return deletion == null
+                    ? new Incarnation(actor.group(), number, bootstrap, behavior).replica()
+                    : ReplicaDeletion.create(environment, deletion, () -> supervisor.restart(actor.group(), number));
+        };
     }
 
     /** Returns the member addresses or, on a node that has not joined yet, its own contact points. */
     private List<String> memberAddresses(GroupId group, GroupContacts contacts) {
         List<String> members = contacts.all();
+        if (!members.isEmpty() && contacts.isLeftOut(self)) { // Its list may be outdated, or come from the settings.
+            return Stream.concat(members.stream(), proxies.contactsOf(group).learned().stream())
+                    .distinct()
+                    .toList();
+        }
         return members.isEmpty() ? proxies.contactsOf(group).all() : members;
     }
 
@@ -200,6 +217,7 @@ final class ReplicaFactory {
         private final GroupContacts contacts;
         private final AgreedProtocolVersion version;
         private final RemovalObserver removal;
+        private final LocalHistory localHistory;
         private final ReplicaInstrumentation instrumentation;
 
         Incarnation(GroupId group, int number, Configuration bootstrap, ReplicatedBehavior<?, ?, ?> behavior) {
@@ -212,6 +230,8 @@ final class ReplicaFactory {
             this.version = new AgreedProtocolVersion(
                     () -> system.scheduler().scheduleOnce(Duration.ZERO, restart, system.executionContext()));
             this.removal = new RemovalObserver(system, self, restart);
+            this.localHistory =
+                    new LocalHistory(() -> supervisor.actorOf(group).isPresent(), () -> !contacts.isLeftOut(self));
             this.instrumentation = environment.instrument(group);
         }
 
@@ -219,6 +239,7 @@ final class ReplicaFactory {
             contacts.heardFrom(self, own.toString());
             awaitingStartPermit.add(group);
             localContacts.put(group, contacts);
+            proxies.contactsOf(group).setLocalHistory(localHistory);
             version.whenAtLeast(
                     ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
             ReplicaSetup setup = new ReplicaSetup(
@@ -285,7 +306,24 @@ final class ReplicaFactory {
                     .and(supervisor.observer(group, own.start()))
                     .and(version)
                     .and(clusterVersion.observer(group))
-                    .and(StateMachineDefinition.of(behavior).hostsEntities() ? removal : RoleObserver.NONE);
+                    .and(localHistory)
+                    .and(logBudget.observer(group, own.start()))
+                    .and(
+                            StateMachineDefinition.of(behavior).hostsEntities()
+                                    ? removal.and(removalCheck())
+                                    : RoleObserver.NONE);
+        }
+
+        private RemovalCheck removalCheck() {
+            return new RemovalCheck(
+                    environment,
+                    search,
+                    group,
+                    () -> hosted.find(group, own.start()).isPresent(),
+                    order -> {
+                        deletions.put(group, order);
+                        supervisor.restart(group, own.start());
+                    });
         }
     }
 }

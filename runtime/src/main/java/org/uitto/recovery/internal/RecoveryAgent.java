@@ -1,7 +1,9 @@
 package org.uitto.recovery.internal;
 
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +23,7 @@ import org.uitto.log.store.DataAtRest;
 import org.uitto.platform.Platform;
 import org.uitto.recovery.Recovery;
 import org.uitto.recovery.RecoveryMessage.BeginAgain;
+import org.uitto.recovery.RecoveryMessage.Fence;
 import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Order;
@@ -43,11 +46,13 @@ public final class RecoveryAgent {
      * @param self this node's id
      * @param whileStopped stops the replica of a group, runs a task that may block, and restarts the replica
      * @param commitIndex asks the replica of a group for its commit index, which is not stored
+     * @param fences receives the slices of each {@link Fence}
      */
     public record AgentSetup(
             NodeId self,
             BiFunction<GroupId, Runnable, CompletionStage<Void>> whileStopped,
-            Function<GroupId, CompletionStage<Long>> commitIndex) {}
+            Function<GroupId, CompletionStage<Long>> commitIndex,
+            Map<GroupId, BitSet> fences) {}
 
     private RecoveryAgent() {}
 
@@ -68,6 +73,11 @@ public final class RecoveryAgent {
 
     /** A replica that does not reply counts as knowing of no commit beyond its snapshot. */
     private static void prepare(ActorSystem<?> system, AgentSetup setup, Order order) {
+        if (order instanceof Fence fence) {
+            setup.fences().put(fence.group(), fence.slices());
+            fence.replyTo().tell(new Outcome("", Optional.empty()));
+            return;
+        }
         setup.commitIndex()
                 .apply(order.group())
                 .exceptionally(noReply -> 0L)

@@ -99,4 +99,11 @@ final class CompositeObserver implements RoleObserver {
         }
         return chosen;
     }
+
+    @Override
+    public void onHistory(int id) {
+        for (RoleObserver each : observers) {
+            each.onHistory(id);
+        }
+    }
 }

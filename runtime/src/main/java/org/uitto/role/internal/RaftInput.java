@@ -165,6 +165,9 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      */
     record PurgeLog(long minBase, long maxBase, CompletableFuture<Void> done) implements RaftInput {}
 
+    /** Shortens the log towards {@code keptBytes}. Runs {@code needsSnapshot} if the current snapshot covers none of its entries. */
+    record TrimLog(long keptBytes, Runnable needsSnapshot) implements RaftInput, DeadLetterSuppression {}
+
     /** Deletes the snapshot before the current one, which must cover {@code minIndex}. */
     record PurgeSnapshots(long minIndex, CompletableFuture<Void> done) implements RaftInput {}
 

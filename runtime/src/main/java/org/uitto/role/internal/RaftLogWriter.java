@@ -1,6 +1,7 @@
 package org.uitto.role.internal;
 
 import java.util.List;
+import java.util.Optional;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.LogDiscarded;
@@ -89,8 +90,11 @@ final class RaftLogWriter implements LogMutation.Handler {
 
     @Override
     public void onPrefixCompacted(PrefixCompacted compacted) {
+        boolean isNew = !log.snapshot().equals(Optional.of(compacted.snapshot()));
         log.apply(compacted);
-        listener.onSnapshotAdopted(compacted.snapshot(), last);
+        if (isNew) {
+            listener.onSnapshotAdopted(compacted.snapshot(), last);
+        }
     }
 
     @Override

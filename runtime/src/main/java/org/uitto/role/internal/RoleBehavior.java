@@ -12,6 +12,7 @@ import org.uitto.core.RoleState;
 import org.uitto.core.Rules;
 import org.uitto.core.Transition;
 import org.uitto.log.NodeId;
+import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.SnapshotNotice.Fetched;
@@ -127,6 +128,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                 .onMessage(TransferLeadership.class, this::onTransferLeadership)
                 .onMessage(ChangeMembers.class, this::onChangeMembers)
                 .onMessage(GetStatus.class, this::onGetStatus)
+                .onMessage(RaftInput.TrimLog.class, this::onTrimLog)
                 .onMessage(
                         RaftInput.PurgeLog.class,
                         request -> same(() -> node.purge().purgeLog(request)))
@@ -272,6 +274,16 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         throw new IllegalStateException(
                 "Unexpected message from the snapshot store after the replica has loaded its log at startup: "
                         + changed.notice());
+    }
+
+    private Behavior<RaftInput> onTrimLog(RaftInput.TrimLog request) {
+        LogView log = node.view().log();
+        return log.snapshot()
+                        .filter(snapshot ->
+                                snapshot.position().index() > log.base().index())
+                        .isPresent()
+                ? decide(rules -> rules.onLogTooLarge(request.keptBytes()))
+                : same(request.needsSnapshot());
     }
 
     private Behavior<RaftInput> onElectionTimer() {

@@ -17,10 +17,13 @@ import org.uitto.core.Rules;
 import org.uitto.core.Transition;
 import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.log.Configuration;
+import org.uitto.log.GroupIdentity;
+import org.uitto.log.Lineage;
 import org.uitto.log.LogMutation;
 import org.uitto.log.NodeId;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.InMemoryLog;
+import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.log.store.LogStore;
@@ -52,6 +55,7 @@ final class RoleContext {
     private final PauseDetector pauseDetector;
     private final TransitionEventHandler eventHandler;
     private final BootstrapGuard bootstrapGuard;
+    private boolean isIdentityFinal;
     private long publishedConfigurationIndex;
 
     RoleContext(
@@ -182,6 +186,9 @@ final class RoleContext {
     RoleState perform(RoleState before, Transition decision) {
         Transition transition = setup.observer().onDecision(before, decision, log);
         writes.write(transition.writes(), nowNanos());
+        if (!isIdentityFinal) {
+            publishHistory();
+        }
         setup.observer().onTransition(before, transition, log);
         boolean restartsLater = transition.timer() == ElectionTimer.RESTART_ONCE_DURABLE;
         outbox.post(writes.lastTermWrite(), transition.sendNow(), () -> {});
@@ -214,6 +221,15 @@ final class RoleContext {
             });
             setup.transport().onConfiguration(configuration);
         }
+    }
+
+    private void publishHistory() {
+        Optional<GroupIdentity> adopted = storages().record().group();
+        isIdentityFinal = adopted.isPresent();
+        setup.observer()
+                .onHistory(adopted.or(() -> log.identityAt(Long.MAX_VALUE))
+                        .map(LineageFormat::idOf)
+                        .orElse(Lineage.NO_ID));
     }
 
     void replyWithEntries(GetEntries request) {

@@ -4,6 +4,7 @@ import org.slf4j.Logger;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
+import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
@@ -33,6 +34,9 @@ public interface RoleObserver {
 
     /** Called when {@code transition} has been applied to {@code log}, before its messages are sent. */
     default void onTransition(RoleState before, Transition transition, LogView log) {}
+
+    /** Called with the id of the history that the replica's data belongs to, or {@link Lineage#NO_ID}, before each transition until it is final. */
+    default void onHistory(int id) {}
 
     /** Called when the replica halts. */
     default void onHalted(RoleState state, String reason, Throwable cause) {}

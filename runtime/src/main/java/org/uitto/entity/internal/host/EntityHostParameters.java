@@ -6,6 +6,7 @@ import org.uitto.entity.GroupLayout;
 import org.uitto.entity.internal.rebuild.EntityHistory;
 import org.uitto.entity.internal.split.GroupUsage;
 import org.uitto.entity.internal.split.Handovers;
+import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
 
 /**
@@ -26,11 +27,12 @@ public record EntityHostParameters(
         Consumer<GroupLayout> onLayout,
         Consumer<Boolean> onLeadership,
         Handovers handovers,
+        SplitHandler.NodeState splits,
         @Nullable GroupUsage usage,
         @Nullable EntityHistory history) {
     /** Creates the parameters of a group that is never split. */
     public EntityHostParameters(@Nullable SliceRange range, int groups, Consumer<GroupLayout> onLayout) {
-        this(range, groups, onLayout, isLeader -> {}, new Handovers(), null, null);
+        this(range, groups, onLayout, isLeader -> {}, new Handovers(), SplitHandler.NodeState.NONE, null, null);
     }
 
     /** Returns the parameters for all entities of a type in one group. */

@@ -105,7 +105,7 @@ final class EntityStateMachine<Command>
                 context.system(), key, events, groupCount, context.clock(), context::hasThirdVersion);
         this.timers = new EntityTimers<>(key, invoker::startForTimer, effects, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects);
-        this.splits = new SplitHandler(key, effects, context::hasThirdVersion);
+        this.splits = new SplitHandler(key, effects, setup.splits(), context::hasThirdVersion);
         this.rebuilds = setup.history() == null
                 ? null
                 : new RebuildHandler<>(key, definition::passiveBehavior, context, effects, setup.history());
@@ -132,6 +132,7 @@ final class EntityStateMachine<Command>
 
     @Override
     public Effect<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
+        splits.requireNotFenced(command, addressing());
         Effect<EntityEvent, EntityTable> effect = dispatch(entities, command);
         if (!context.hasThirdVersion()
                 && definition.thirdVersionReason.isPresent()
@@ -150,6 +151,7 @@ final class EntityStateMachine<Command>
 
     @Override
     public Effect<EntityEvent, EntityTable> read(EntityTable entities, EntityCommand<Command> command) {
+        splits.requireNotFenced(command, addressing());
         return command instanceof ShardingEnvelope<Command> envelope
                 ? invoker.startPassive(entities, counted(envelope))
                         .handle(envelope.message(), ActivationHandler.Source.CLIENT)

@@ -6,11 +6,23 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
+import org.uitto.kryo.KryoSerializable;
 
 /** The commands that carry out a split, or query a type that has splits. All need protocol version 3, and are idempotent. */
 public sealed interface SplitCommand<Command> extends EntityCommand<Command> {
     /** Requests the layout from the first group. */
     record GetLayout<Command>(ActorRef<GroupLayout> replyTo) implements SplitCommand<Command> {}
+
+    /** Requests the slices that a group takes itself to own. Its nodes must support protocol version 4. */
+    record GetSlices<Command>(ActorRef<Slices> replyTo) implements SplitCommand<Command> {}
+
+    /**
+     * The reply to {@link GetSlices}.
+     *
+     * @param endSlice exclusive
+     * @param problem why the pending split is stuck, on the leader of the first group; otherwise empty
+     */
+    record Slices(int firstSlice, int endSlice, boolean hasHandover, String problem) implements KryoSerializable {}
 
     /** Records a new split or its next phase in the first group, if the layout accepts it. The reply is the resulting layout. */
     record UpdateSplit<Command>(Split split, ActorRef<GroupLayout> replyTo) implements SplitCommand<Command> {}

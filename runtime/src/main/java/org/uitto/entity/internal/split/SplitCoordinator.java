@@ -31,6 +31,7 @@ public final class SplitCoordinator {
 
     private static final Logger LOG = LoggerFactory.getLogger(SplitCoordinator.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration MIN_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_DELAY = Duration.ofSeconds(2);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
@@ -49,6 +50,7 @@ public final class SplitCoordinator {
     private SplitChecks.ReplicationTarget replicated = new SplitChecks.ReplicationTarget();
     private long sinceNanos;
     private long warnedAtNanos;
+    private String problem = "";
 
     public SplitCoordinator(EntityNode node, EntityTypeKey<?> key) {
         this.node = node;
@@ -65,6 +67,11 @@ public final class SplitCoordinator {
         isLeader = isNowLeader;
         current = null;
         startIfDue();
+    }
+
+    /** Returns why the pending split has not advanced for a minute or more; empty if it has. */
+    public synchronized String problem() {
+        return layout.pending().filter(split -> split.equals(current)).isPresent() ? problem : "";
     }
 
     private void startIfDue() {
@@ -84,6 +91,7 @@ public final class SplitCoordinator {
             replicated = new SplitChecks.ReplicationTarget();
             sinceNanos = node.nanoTime();
             warnedAtNanos = sinceNanos;
+            problem = "";
         }
         var unused = completedFuture(Duration.ofNanos(node.nanoTime() - sinceNanos))
                 .thenCompose(elapsed -> nextPhase(split, elapsed))
@@ -104,7 +112,8 @@ public final class SplitCoordinator {
             case CUTTING -> then(cut(parent, split), Phase.CUT);
             // The cut is repeated, because a recovery of the parent may have lost it.
             case CUT -> cut(parent, split).thenCompose(isCut -> checkSnapshots(parent, group));
-            case RELEASING -> then(release(parent, split), Phase.DONE);
+            case RELEASING ->
+                then(release(parent, split).thenCompose(isReleased -> awaitSnapshots(parent, elapsed)), Phase.DONE);
             case DONE, CANCELLED -> completedFuture(Optional.empty());
         };
     }
@@ -134,6 +143,13 @@ public final class SplitCoordinator {
                     }
                     return Optional.of(Phase.RELEASING);
                 });
+    }
+
+    /** The release makes the parent's replicas take snapshots, without which a restart loads the moved entities twice. */
+    private CompletionStage<Boolean> awaitSnapshots(String parent, Duration elapsed) {
+        return elapsed.compareTo(SNAPSHOT_TIMEOUT) > 0
+                ? completedFuture(true)
+                : node.checks().isTakingSnapshot(parent).thenApply(isTaking -> !isTaking);
     }
 
     private CompletionStage<Boolean> cut(String parent, Split split) {
@@ -201,14 +217,14 @@ public final class SplitCoordinator {
         long nowNanos = node.nanoTime();
         if (nowNanos - warnedAtNanos >= WARNING_INTERVAL.toNanos()) {
             warnedAtNanos = nowNanos;
-            LOG.warn(
-                    "The split that creates {} has been in phase {} for {} s: {}. See docs/operate/runbook.md.",
-                    GroupLayout.nameOf(key, split.number()),
-                    split.phase(),
-                    Duration.ofNanos(nowNanos - sinceNanos).toSeconds(),
-                    failure == null
+            problem = "The split that creates " + GroupLayout.nameOf(key, split.number()) + " has been in phase "
+                    + split.phase() + " for "
+                    + Duration.ofNanos(nowNanos - sinceNanos).toSeconds() + " s: "
+                    + (failure == null
                             ? "the parent's slices do not match the layout"
-                            : StageFailures.causeOf(failure).getMessage());
+                            : StageFailures.causeOf(failure).getMessage())
+                    + ". See docs/operate/runbook.md.";
+            LOG.warn(problem);
         }
         long delayNanos = Math.min(MAX_DELAY.toNanos(), Math.max(MIN_DELAY.toNanos(), (nowNanos - sinceNanos) / 10));
         node.schedule(Duration.ofNanos(delayNanos), this::step);

@@ -1,6 +1,9 @@
 package org.uitto.entity.internal.split;
 
+import java.util.BitSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.SlicesMoved;
 import org.uitto.entity.EntityEvent.SlicesReleased;
@@ -15,19 +18,46 @@ import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.messaging.MessageTable;
 
 /** Handles the commands and events of splits in one group. */
 public final class SplitHandler {
+    /**
+     * The node's knowledge of splits that is not in the group's log.
+     *
+     * @param fence supplies the slices that a recovery has found in later groups; null if there are none
+     * @param problem see {@link SplitCoordinator#problem}
+     */
+    public record NodeState(Supplier<@Nullable BitSet> fence, Supplier<String> problem) {
+        public static final NodeState NONE = new NodeState(() -> null, () -> "");
+    }
+
+    private final NodeState node;
     private final EntityTypeKey<?> key;
     private final EffectFactory<EntityEvent, EntityTable> effects;
     private final BooleanSupplier hasThirdVersion;
 
     public SplitHandler(
-            EntityTypeKey<?> key, EffectFactory<EntityEvent, EntityTable> effects, BooleanSupplier hasThirdVersion) {
+            EntityTypeKey<?> key,
+            EffectFactory<EntityEvent, EntityTable> effects,
+            NodeState node,
+            BooleanSupplier hasThirdVersion) {
+        this.node = node;
         this.key = key;
         this.effects = effects;
         this.hasThirdVersion = hasThirdVersion;
+    }
+
+    /** Refuses a command for an entity that this group has only because a recovery has lost the cut. */
+    public void requireNotFenced(Object command, EntityAddressing addressing) {
+        BitSet fence = node.fence().get();
+        if (fence != null && !(command instanceof SplitCommand)) {
+            String id = addressing.addresseeOf(command);
+            if (id != null && !id.isEmpty() && fence.get(key.sliceOf(id))) {
+                throw new SlicesMovedException("slice " + key.sliceOf(id) + " belongs to another group");
+            }
+        }
     }
 
     /** Refuses a query for a whole group, whose sender cannot know of a split, if there was one. */
@@ -48,6 +78,15 @@ public final class SplitHandler {
     public Effect<EntityEvent, EntityTable> handle(EntityTable entities, SplitCommand<?> command) {
         if (command instanceof SplitCommand.GetLayout<?> query) {
             return effects.reply(query.replyTo(), entities.layout());
+        } else if (command instanceof SplitCommand.GetSlices<?> query) {
+            SliceRange own = entities.rangeOrAll();
+            return effects.reply(
+                    query.replyTo(),
+                    new SplitCommand.Slices(
+                            own.firstSlice(),
+                            own.endSlice(),
+                            entities.splitState().handover() != null,
+                            node.problem().get()));
         } else if (command instanceof SplitCommand.UpdateSplit<?> update) {
             return onUpdate(entities, update);
         } else if (command instanceof SplitCommand.MoveSlices<?> move) {

@@ -6,6 +6,8 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import org.uitto.log.Lineage;
 
 /**
  * The candidate addresses of one group's nodes: the configured ones, and those learned from the group. Configured
@@ -19,6 +21,8 @@ public final class KnownAddresses {
 
     /** Guarded by this object's lock; the newest last. */
     private final Set<String> learned = new LinkedHashSet<>();
+
+    private volatile IntSupplier localHistory = () -> Lineage.NO_ID;
 
     /** Creates the set with the {@code configured} addresses. */
     public KnownAddresses(List<String> configured) {
@@ -45,5 +49,19 @@ public final class KnownAddresses {
         List<String> all = new ArrayList<>(configured);
         all.addAll(learned);
         return all;
+    }
+
+    /** See {@link ReplicaLocator#localHistory}. */
+    public int localHistory() {
+        return localHistory.getAsInt();
+    }
+
+    public void setLocalHistory(IntSupplier ofReplica) {
+        localHistory = ofReplica;
+    }
+
+    /** Returns the addresses that were reported for the group, and are not configured. */
+    public synchronized List<String> learned() {
+        return List.copyOf(learned);
     }
 }

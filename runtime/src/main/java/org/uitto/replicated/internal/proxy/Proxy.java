@@ -302,6 +302,10 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Behavior<Object> onFlush() {
         flushScheduled = false;
+        if (leaders.leader().isPresent()
+                && ProxyLineageSelector.isForeign(history.lineage(), setup.locator()::localHistory)) {
+            leaders.forget(); // This node has become a member of another history since.
+        }
         if (leaders.leader().isEmpty() && needsLeader() && !ticking) {
             leaders.searchIfDue(now());
         }
@@ -338,7 +342,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onLeaderInfo(LeaderInfo info) {
-        switch (history.judge(info)) {
+        switch (history.judge(info, setup.locator().localHistory())) {
             case ACCEPT -> follow(info);
             case IGNORE -> setup.locator().learn(List.of()); // Records that a replica has replied.
             case REFUSE -> getContext().getLog().warn("Ignoring a leader of {}. {}.", setup.group(), history.refusal());

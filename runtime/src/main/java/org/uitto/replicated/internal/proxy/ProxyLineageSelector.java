@@ -1,13 +1,15 @@
 package org.uitto.replicated.internal.proxy;
 
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 
 /**
  * Decides which history of a group a proxy follows. The proxy keeps to the history of the first leader that it finds. It moves only to a
  * history that {@linkplain Lineage#supersedes supersedes} it, and only if its own has no leader during a grace period, so that one restored
- * node does not draw clients away from a healthy majority. Not thread-safe.
+ * node does not draw clients away from a healthy majority. On a member, the history of its own replica takes precedence over any restored
+ * one. Not thread-safe.
  */
 final class ProxyLineageSelector {
     /** The treatment of one {@link LeaderInfo}. */
@@ -21,6 +23,9 @@ final class ProxyLineageSelector {
         /** It is from a later history: ask all replicas, and call {@link #endGracePeriod()} later. */
         BEGIN_GRACE_PERIOD
     }
+
+    /** The terms of a restored history start at the time in milliseconds; elections never get that far. */
+    private static final long MIN_RESTORED_TERM = 1L << 32;
 
     private Lineage lineage = Lineage.UNKNOWN;
     private long confirmedAtNanos;
@@ -41,7 +46,33 @@ final class ProxyLineageSelector {
         abandonedId = lineage.currentId();
     }
 
-    Verdict judge(LeaderInfo info) {
+    /** Returns whether {@code other} was started by a restore or recovery in which this node's replica takes no part. */
+    static boolean isForeign(Lineage other, IntSupplier localHistory) {
+        if (!other.isKnown() || other.current().startedAtMillis() == 0) {
+            return false;
+        }
+        int local = localHistory.getAsInt();
+        return local != Lineage.NO_ID && local != other.currentId();
+    }
+
+    /** @param local see {@link ReplicaLocator#localHistory} */
+    Verdict judge(LeaderInfo info, int local) {
+        Lineage reported = info.lineage().orElse(Lineage.UNKNOWN);
+        if (isForeign(reported, () -> local)) {
+            return local == ReplicaLocator.LOADING || info.contact().isEmpty()
+                    ? Verdict.IGNORE
+                    : refuseForeign(info, reported, local);
+        } else if (local != Lineage.NO_ID && info.contact().isPresent()) {
+            if (info.lineage().isPresent() && !reported.isKnown() && info.term() >= MIN_RESTORED_TERM) {
+                return Verdict.IGNORE; // The replica repeats its reply when it knows its lineage.
+            } else if (reported.currentId() == local && isForeign(lineage, () -> local)) {
+                return considerSuccessor(info, reported);
+            }
+        }
+        return judge(info);
+    }
+
+    private Verdict judge(LeaderInfo info) {
         if (!lineage.isKnown() || info.lineage().isEmpty()) {
             return Verdict.ACCEPT;
         }
@@ -77,6 +108,18 @@ final class ProxyLineageSelector {
                 + " that this actor system has used. A group starts a new history when it is restored, recovered or recreated."
                 + " Stop that node if it is left over from"
                 + " another cluster; restart this actor system if the group was replaced on purpose";
+        return refused(other);
+    }
+
+    private Verdict refuseForeign(LeaderInfo info, Lineage other, int local) {
+        refusal = "The leader at " + info.contact().orElseThrow().replaceFirst("~.*", "")
+                + " is in the restored or recovered history " + other.currentId()
+                + ", but this node is a member of history " + local
+                + ". Delete the data of the nodes whose history is not wanted; see docs/operate/runbook.md";
+        return refused(other);
+    }
+
+    private Verdict refused(Lineage other) {
         boolean isNew = refusedId != other.currentId();
         refusedId = other.currentId();
         return isNew ? Verdict.REFUSE : Verdict.IGNORE;

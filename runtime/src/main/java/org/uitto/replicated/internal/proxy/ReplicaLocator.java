@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.proxy;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 /**
@@ -10,6 +11,14 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
  * locator.
  */
 public interface ReplicaLocator {
+    /** The {@link #localHistory} of a replica that has not loaded its data yet. */
+    int LOADING = -1;
+
+    /** Returns the id of the history that this process's replica is a member of; {@link Lineage#NO_ID} if there is none. */
+    default int localHistory() {
+        return Lineage.NO_ID;
+    }
+
     /** Returns the nodes to query when no leader is known; at least one. */
     List<String> contacts();
 

@@ -81,6 +81,7 @@ public final class CommittedState<Event, State> {
     private Lineage lineage = Lineage.UNKNOWN;
     private long index;
     private long replayEndsAtIndex;
+    private long releaseIndex;
     private Optional<NodeId> leader = Optional.empty();
 
     /** Observes no-op entries, each after all preceding entries have been applied. */
@@ -338,7 +339,15 @@ public final class CommittedState<Event, State> {
         }
     }
 
+    /** Returns the index at which the state last dropped the entities of a split; 0 if it has not since the start. */
+    long releaseIndex() {
+        return releaseIndex;
+    }
+
     private void recordIfErasure(Event event) {
+        if (entities.impactOf(event) == EntityAddressing.Impact.DROPS_COPIES) {
+            releaseIndex = index;
+        }
         Erasures next = erasures.after(entities, event, index);
         if (!next.equals(erasures)) {
             erasures = next;

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -52,6 +53,8 @@ public final class Snapshotter {
     /** At the memory limit, this is the least log that is worth a snapshot, and the largest snapshot buffer. */
     private static final int FULL_HEAP_BYTES = 1 << 20;
 
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
     private static final String NOT_PARTICIPATING =
             "this node has stopped participating in the group; see its status for the reason";
 
@@ -78,6 +81,7 @@ public final class Snapshotter {
     private boolean isHeapFull;
     private boolean isStopped;
     private boolean isForced;
+    private boolean isRetryScheduled;
     private @Nullable SnapshotDraft inProgress;
     private long inProgressIndex;
     private long latestIndex;
@@ -205,6 +209,9 @@ public final class Snapshotter {
      * replicas do not all take one at once.
      */
     private boolean isDue() {
+        if (isAfterRelease()) {
+            return true;
+        }
         long threshold = isHeapFull
                 ? Math.min(thresholdBytes(), Math.max(FULL_HEAP_BYTES, stateBytes / FULL_HEAP_LOG_DIVISOR))
                 : thresholdBytes();
@@ -214,6 +221,22 @@ public final class Snapshotter {
         int jitter = Math.floorMod((self + " " + applied.index() / 1024).hashCode(), 256);
         // Floating point, because a threshold that means never would overflow a long.
         return bytesSinceSnapshot >= threshold - (long) (threshold / 4.0 * jitter / 256);
+    }
+
+    /** Returns whether a restart would load entities that a split has moved, in addition to the new group's copy. */
+    private boolean isAfterRelease() {
+        return applied.releaseIndex() > latestIndex && !isRetryScheduled;
+    }
+
+    /** Schedules the snapshot after a release, if the last one has failed or had started before it. */
+    private void retryIfAfterRelease() {
+        if (isAfterRelease() && !isStopped) {
+            isRetryScheduled = true;
+            context.scheduleOnce(RETRY_DELAY, context.getSelf(), new ReplicaInput.RunTask(() -> {
+                isRetryScheduled = false;
+                applied(0);
+            }));
+        }
     }
 
     /** Records that the state was restored from a snapshot at this index. */
@@ -376,6 +399,7 @@ public final class Snapshotter {
         SnapshotOutcome.Result result = reason.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
         requester.ifPresent(replyTo -> replyTo.tell(outcome(result, reason)));
         requester = Optional.empty();
+        retryIfAfterRelease();
     }
 
     /** Logs a serialization failure, and returns the error text for the requester. */

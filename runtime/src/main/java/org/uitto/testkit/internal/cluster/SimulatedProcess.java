@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.uitto.Raft;
 import org.uitto.backup.EntityLayoutReader;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.BackupLayoutReader;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.split.SliceReconciler;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.hosting.ActorWatcher;
 import org.uitto.internal.hosting.NodeEnvironment;
@@ -220,6 +223,11 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     @Override
     public CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
         return BackupLayoutReader.read(raft(), entityType);
+    }
+
+    @Override
+    public Optional<SliceOwners> ownersOf(String entityType, List<String> contacts) {
+        return Optional.of(new SliceReconciler(new EntityNode(raft()), entityType, contacts));
     }
 
     @Override

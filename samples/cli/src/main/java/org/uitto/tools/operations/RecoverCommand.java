@@ -112,7 +112,10 @@ public final class RecoverCommand extends ClusterCommand {
         if (isUnknown) {
             return ExitCode.UNKNOWN;
         }
-        return isOk ? ExitCode.OK : ExitCode.FAILED;
+        List<String> problems =
+                yes && isOk ? recovery.reconcile(groups).toCompletableFuture().join() : List.of();
+        problems.forEach(this::printError);
+        return isOk && problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private void printJson(RecoveryPlan plan, String result, String reason) {

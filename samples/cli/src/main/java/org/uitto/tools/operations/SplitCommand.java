@@ -199,17 +199,14 @@ public final class SplitCommand extends ClusterCommand {
             printJson(step, last, "done", "");
             printText((i + 1) + " of " + steps.size() + ": " + describe(step, last) + ".");
         }
-        ClusterView view = awaitHosted(Raft.get(system), new GroupId(key.group()), new GroupId(last));
-        steps.stream()
-                .map(Step::parent)
-                .distinct()
-                .forEach(parent -> snapshot(Raft.get(system), view, new GroupId(parent)));
+        awaitHosted(Raft.get(system), new GroupId(key.group()), new GroupId(last));
+
         printText("Done. Run \"balance\" to distribute the groups over the nodes.");
         return ExitCode.OK;
     }
 
     /** Waits briefly for the nodes outside the first group to learn of the last new group, so that {@code balance} can use them. */
-    private ClusterView awaitHosted(Raft raft, GroupId first, GroupId last) {
+    private void awaitHosted(Raft raft, GroupId first, GroupId last) {
         long startNanos = System.nanoTime();
         ClusterView view = ClusterView.query(raft, cluster.timeout());
         while (view.of(last).replicas().size() < view.of(first).replicas().size()
@@ -217,18 +214,6 @@ public final class SplitCommand extends ClusterCommand {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             view = ClusterView.query(raft, cluster.timeout());
         }
-        return view;
-    }
-
-    /** Replaces the parent's snapshots, so that a restart or a new member need not load the moved entities. A failure is harmless. */
-    private void snapshot(Raft raft, ClusterView view, GroupId parent) {
-        view.of(parent).replicas().stream()
-                .filter(replica -> !view.isNonMember(replica))
-                .map(replica -> raft.operations()
-                        .takeSnapshot(parent.value(), replica.contact(), cluster.timeout())
-                        .handle((outcome, failure) -> true))
-                .toList()
-                .forEach(taken -> taken.toCompletableFuture().join());
     }
 
     private static String describe(Step step, String group) {

@@ -14,9 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.tls.Certificates;
 import org.uitto.tools.commandline.ExitCode;
@@ -100,6 +102,7 @@ public final class StatusCommand implements Callable<Integer> {
         ClusterView view = group == null ? all : all.of(group);
         PrintWriter out = spec.commandLine().getOut();
         List<String> problems = new ArrayList<>(view.problems());
+        problems.addAll(sliceProblems(raft, view, all));
         if (group != null) {
             all.notFoundMessage(group).ifPresent(problems::add);
         }
@@ -134,6 +137,24 @@ public final class StatusCommand implements Callable<Integer> {
         out.flush();
         printed = now;
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /** Checks the entity types in {@code view}, except those with a group without a leader, which is reported anyway. */
+    private static List<String> sliceProblems(Raft raft, ClusterView view, ClusterView all) {
+        Set<Optional<String>> leaderless = all.groups().stream()
+                .filter(group -> all.leader(group).isEmpty())
+                .map(group -> SliceOwners.typeOf(group.value()))
+                .collect(Collectors.toSet());
+        return raft.operations()
+                .recovery()
+                .checkSlices(
+                        view.groups().stream()
+                                .map(GroupId::value)
+                                .filter(group -> !leaderless.contains(SliceOwners.typeOf(group)))
+                                .toList(),
+                        all.replicas().stream().map(Replica::contact).distinct().toList())
+                .toCompletableFuture()
+                .join();
     }
 
     /** Returns warnings about certificates: TLS failures with unresponsive nodes, and upcoming expiry. */

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import org.uitto.entity.EntityErasure;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.testkit.SeededRandom;
 
@@ -66,16 +67,28 @@ final class Erasures {
         return id != null;
     }
 
+    /** Erases one entity completely. */
+    void eraseOne() {
+        commands.upgrade(ProtocolVersion.THIRD);
+        while (!startErasure()) {
+            writeSecrets();
+        }
+        complete();
+    }
+
     /** Repeats the requested erasures, which a fault may have interrupted, and checks their results. */
     void complete() {
+        if (!requested.isEmpty() && !commands.membersOfAllGroups().equals(commands.contacts())) {
+            commands.upgrade(ProtocolVersion.FOURTH); // Only then do former members delete their copies.
+        }
         EntityErasure erasure = commands.process().entities().erasure();
         for (String id : requested) {
             cluster.retry("An erasure failed", () -> erasure.erase(HashChain.KEY, id, TIMEOUT));
             ErasureStatus status = cluster.join(erasure.awaitCompletion(HashChain.KEY, id, EntityCluster.LIMIT));
             violations.require(status.isComplete(), "An erasure did not complete", id, status);
-            // A node that has left a group keeps its copy.
-            for (NodeId node : commands.membersOfAllGroups()) {
-                violations.require(!isOn(node, id), "A member has erased data on its disk", node, id);
+
+            for (NodeId node : commands.contacts()) {
+                violations.require(!isOn(node, id), "A node has erased data on its disk", node, id);
             }
         }
         requested.clear();

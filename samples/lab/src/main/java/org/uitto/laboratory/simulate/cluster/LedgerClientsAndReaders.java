@@ -1,10 +1,10 @@
 package org.uitto.laboratory.simulate.cluster;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.uitto.entity.EntityEvent;
 import org.uitto.events.EventOffset;
@@ -123,20 +123,12 @@ final class LedgerClientsAndReaders {
                 () -> "read on " + node);
     }
 
-    /** Reads from all groups on {@code node}, and returns whether a proxy refuses their history and asks for a restart. */
-    boolean followsAnotherHistory(NodeId node) {
-        return cluster.retry(
-                NOT_SERVED,
-                () -> cluster.entitiesOn(node)
-                        .orElseThrow()
-                        .entities()
-                        .count(EntityCluster.LIMIT)
-                        .handle((count, failure) -> {
-                            if (failure != null && !failure.toString().contains("restart this actor system")) {
-                                throw new CompletionException(failure);
-                            }
-                            return failure != null;
-                        }));
+    /** Checks that the commands of a member go to the current history. */
+    void checkProxies(NodeId member) {
+        cluster.world().runFor(Duration.ZERO); // Completes the start of its process.
+        cluster.setup()
+                .entityIds()
+                .forEach(id -> checkEntity(cluster.entitiesOn(member).orElseThrow(), id));
     }
 
     /** Creates the entity with the timer, if the run uses one. */

@@ -18,6 +18,8 @@ import org.uitto.Operations;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
+import org.uitto.balance.BalanceGoal;
+import org.uitto.balance.Balancing;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.log.Configuration;
@@ -28,6 +30,7 @@ import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.role.GroupStatus.Role;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Calls the admin API from the operator's process, as the commands of the CLI do. Most methods block, and the world runs meanwhile. */
@@ -66,11 +69,14 @@ final class OperatorCommands implements Closeable {
         return process().process().raft().operations();
     }
 
+    GroupLayout layout() {
+        return cluster.retry(
+                "The layout cannot be read", () -> process().entities().layout(REPLY_TIMEOUT));
+    }
+
     /** Returns the groups that own slices, in the order of their creation. */
     List<String> groups() {
-        GroupLayout layout = cluster.retry(
-                "The layout cannot be read", () -> process().entities().layout(REPLY_TIMEOUT));
-        return layout.everOwned(0, EntityTypeKey.SLICES - 1).stream()
+        return layout().everOwned(0, EntityTypeKey.SLICES - 1).stream()
                 .map(number -> GroupLayout.nameOf(HashChain.KEY, number))
                 .toList();
     }
@@ -120,17 +126,63 @@ final class OperatorCommands implements Closeable {
         }
     }
 
-    RecoveryPlan planRecovery(String group, List<NodeId> lost) {
+    private RecoveryPlan planRecovery(String group, List<NodeId> lost) {
         return cluster.join(operations().recovery().plan(group, lost, REPLY_TIMEOUT));
     }
 
-    RecoveryOutcome recover(RecoveryPlan plan) {
-        return cluster.join(operations().recovery().carryOut(plan, TIMEOUT));
+    /** Recovers {@code group} as part of the current history. */
+    void recover(String group, List<NodeId> lost) {
+        OperatorInvariants invariants = cluster.histories();
+        cluster.await(
+                "The forced recovery of a group without a majority was refused",
+                () -> planRecovery(group, lost).obstacle().isEmpty(),
+                () -> planRecovery(group, lost));
+        RecoveryPlan plan = planRecovery(group, lost);
+        invariants.assign(new NodeId(plan.survivors().get(0).node()), new GroupId(group), invariants.current());
+        RecoveryOutcome outcome = cluster.join(operations().recovery().carryOut(plan, TIMEOUT));
+        invariants.require(
+                outcome.result() == RecoveryOutcome.Result.DONE,
+                "A forced recovery did not complete",
+                outcome::toString);
     }
 
-    /** Splits the group that owns {@code slice}, unless it starts there. */
-    void split(int slice) {
-        cluster.retry("A split failed", () -> process().entities().split(slice, TIMEOUT));
+    List<String> checkSlices() {
+        return cluster.join(operations()
+                .recovery()
+                .checkSlices(List.of(HashChain.KEY.group()), operations().contacts()));
+    }
+
+    /** Plans the moves for {@code goal}, and tries each once. */
+    void balance(BalanceGoal goal) {
+        Balancing balancing = operations().balancing();
+        cluster.join(balancing.plan(goal, REPLY_TIMEOUT))
+                .moves()
+                .forEach(move -> cluster.join(balancing.carryOut(move, TIMEOUT)));
+    }
+
+    /** Waits until the members of {@code group} are not changing, and all of them have its data. */
+    void awaitMembers(String group) {
+        cluster.await(
+                "A member did not catch up",
+                () -> {
+                    Configuration members = configurationOf(group);
+                    return !members.isJoint()
+                            && members.target().isEmpty()
+                            && members.members().keySet().stream()
+                                    .allMatch(node -> status(node, group)
+                                            .map(ReplicaStatus::group)
+                                            .filter(own -> own.role() == Role.LEADER || own.role() == Role.FOLLOWER)
+                                            .filter(own -> own.configuration().equals(members)
+                                                    && own.disk().writesUnderWay() == 0)
+                                            .isPresent());
+                },
+                () -> contacts.stream().map(node -> status(node, group)).toList());
+    }
+
+    /** Splits the group that owns {@code slice}, unless it starts there. Returns the group that does. */
+    String split(int slice) {
+        return cluster.retry("A split failed", () -> process().entities().split(slice, TIMEOUT))
+                .name();
     }
 
     /** Makes all groups use at least this protocol version. */
@@ -144,23 +196,25 @@ final class OperatorCommands implements Closeable {
 
     /** Makes {@code voters} the only members of all groups. */
     void moveTo(List<NodeId> voters) {
-        for (String group : groups()) {
-            Configuration current = configurationOf(group);
-            MembershipChange change = MembershipChange.NONE;
-            for (NodeId node : cluster.nodes()) {
-                if (voters.contains(node) && !current.isVoter(node)) {
-                    change = change.adding(node, SimulatedCluster.memberAt(node));
-                } else if (!voters.contains(node) && current.isMember(node)) {
-                    change = change.removing(node);
-                }
+        groups().forEach(group -> moveTo(group, voters));
+    }
+
+    void moveTo(String group, List<NodeId> voters) {
+        Configuration current = configurationOf(group);
+        MembershipChange change = MembershipChange.NONE;
+        for (NodeId node : cluster.nodes()) {
+            if (voters.contains(node) && !current.isVoter(node)) {
+                change = change.adding(node, SimulatedCluster.memberAt(node));
+            } else if (!voters.contains(node) && current.isMember(node)) {
+                change = change.removing(node);
             }
-            if (!change.equals(MembershipChange.NONE)) {
-                changeMembers(group, change);
-            }
+        }
+        if (!change.equals(MembershipChange.NONE)) {
+            changeMembers(group, change);
         }
     }
 
-    private void changeMembers(String group, MembershipChange change) {
+    void changeMembers(String group, MembershipChange change) {
         cluster.retry(
                 "A membership change did not complete",
                 () -> operations().changeMembers(group, change, TIMEOUT).thenApply(outcome -> {
@@ -178,8 +232,16 @@ final class OperatorCommands implements Closeable {
                 .toList();
     }
 
-    private Configuration configurationOf(String group) {
-        return status(leaderOf(group), group).orElseThrow().group().configuration();
+    Configuration configurationOf(String group) {
+        return cluster.retry(
+                        "A leader does not reply",
+                        () -> operations().status(group, SimulatedCluster.addressOf(leaderOf(group)), REPLY_TIMEOUT))
+                .group()
+                .configuration();
+    }
+
+    List<NodeId> contacts() {
+        return contacts;
     }
 
     /** Waits until {@code group} has a leader. Nodes of other histories must be down. */

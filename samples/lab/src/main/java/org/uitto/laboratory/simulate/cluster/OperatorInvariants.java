@@ -90,6 +90,14 @@ final class OperatorInvariants {
         bootstrapped.clear();
     }
 
+    /** Starts a history in which all groups but {@code recovered} continue as they are. */
+    void recoverOnly(GroupId recovered, Map<String, Version> inherited) {
+        int previous = current;
+        switchTo(newHistory(), inherited);
+        histories.forEach((node, groups) -> groups.replaceAll(
+                (group, history) -> history == previous && !group.equals(recovered) ? current : history));
+    }
+
     /** Returns the latest versions that the current history has acknowledged or inherited so far. */
     Map<String, Version> acknowledged() {
         return new TreeMap<>(acknowledged.getOrDefault(current, Map.of()));
@@ -266,7 +274,7 @@ final class OperatorInvariants {
 
     private void track(NodeId node, GroupId group, RoleState state, LogView log) {
         boolean isLeader = state instanceof RoleState.Leader;
-        if (log.last().index() == 0) {
+        if (log.last().term() == 0) {
             assign(node, group, NONE);
         } else if (historyOf(node, group) == NONE && isLeader) {
             boolean exists = bootstrapped.contains(group)
@@ -280,6 +288,7 @@ final class OperatorInvariants {
             state.leader().ifPresent(leader -> assign(node, group, historyOf(leader, group)));
         }
         int history = historyOf(node, group);
+        assign(node, group, history);
         if (history == current && state.commitIndex() > 0) {
             bootstrapped.add(group);
         }

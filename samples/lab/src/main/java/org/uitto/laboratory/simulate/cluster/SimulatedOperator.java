@@ -7,15 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.laboratory.simulate.cluster.HashChain.Event;
 import org.uitto.laboratory.simulate.cluster.OperatorCommands.Backup;
-import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.recovery.RecoveryOutcome;
-import org.uitto.recovery.RecoveryPlan;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
@@ -48,7 +46,8 @@ final class SimulatedOperator {
         LOST_DISK,
         UPGRADE,
         SPLIT,
-        ERASE
+        ERASE,
+        MIXED
     }
 
     /** Longer than any message is in flight. */
@@ -62,6 +61,8 @@ final class SimulatedOperator {
     private final SeededRandom random;
     private final List<Backup> backups;
     private final Erasures erasures;
+    private final MixedOperations mixed;
+    private final Consumer<String> counter;
 
     /** The groups at the end of the last action. */
     private List<String> groups = List.of();
@@ -72,7 +73,8 @@ final class SimulatedOperator {
     /** Whether the current history must still have its first event. */
     private boolean hasAllEvents;
 
-    SimulatedOperator(EntityCluster nodes, OperatorCommands commands, Erasures erasures) {
+    SimulatedOperator(EntityCluster nodes, OperatorCommands commands, Erasures erasures, Consumer<String> counter) {
+        this.counter = counter;
         this.world = nodes.world();
         this.nodes = nodes;
         this.commands = commands;
@@ -81,6 +83,7 @@ final class SimulatedOperator {
         this.backups = commands.backups();
         this.random = world.random("operator");
         this.users = new LedgerClientsAndReaders(nodes);
+        this.mixed = new MixedOperations(nodes, commands, users, erasures);
     }
 
     /** Takes over the cluster if it {@code isRunning}, and otherwise bootstraps one. */
@@ -114,15 +117,15 @@ final class SimulatedOperator {
         users.startTimer(members);
     }
 
-    /** Performs a random action, and returns it. */
-    Action performAny() {
+    /** Performs a random action, and counts it. */
+    void performAny() {
         List<Action> possible = Stream.of(Action.values()).filter(this::canDo).toList();
         // Old nodes exist only after some actions, so an equal share would make their return rare.
         Action action = possible.contains(Action.OLD_NODES_RETURN) && random.chance(0.3)
                 ? Action.OLD_NODES_RETURN
-                : possible.get(random.below(possible.size()));
+                : random.chance(0.15) ? Action.MIXED : possible.get(random.below(possible.size()));
+        counter.accept(action.name());
         perform(action);
-        return action;
     }
 
     /** Returns whether {@code action} makes sense now. */
@@ -157,7 +160,8 @@ final class SimulatedOperator {
             case LOST_DISK -> replaceDisks(some(members, 1));
             case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
             case SPLIT -> split();
-            case ERASE -> erase();
+            case ERASE -> erasures.eraseOne();
+            case MIXED -> mix(mixed.drawSteps());
         }
         checkAll();
     }
@@ -167,12 +171,14 @@ final class SimulatedOperator {
         commands.split(random.below(EntityTypeKey.SLICES));
     }
 
-    private void erase() {
-        commands.upgrade(ProtocolVersion.THIRD);
-        while (!erasures.startErasure()) {
-            erasures.writeSecrets();
-        }
-        erasures.complete();
+    /** Lets the groups move apart, and brings them together again. */
+    void mix(List<MixedOperations.Step> steps) {
+        steps.forEach(step -> counter.accept("MIXED: " + step));
+        hasAllEvents &= !steps.contains(MixedOperations.Step.RECOVER);
+        List<NodeId> running = mixed.run(members, steps);
+        List<NodeId> staying = some(running, running.size() < 3 ? 1 : 3);
+        setMembers(running);
+        replace(without(running, staying), List.of());
     }
 
     private void checkAll() {
@@ -310,15 +316,12 @@ final class SimulatedOperator {
         if (random.chance(0.5)) {
             majority.forEach(nodes::kill);
             majority.forEach(nodes::start);
+            majority.forEach(users::checkProxies);
             runForUpTo(10);
             users.checkService(majority);
         }
         replaceDisks(List.of(restored));
-        // The proxy of a member may have found the restored node first. It then keeps to that history until a restart.
-        List<NodeId> affected =
-                majority.stream().filter(users::followsAnotherHistory).toList();
-        affected.forEach(nodes::kill);
-        affected.forEach(nodes::start);
+        majority.forEach(users::checkProxies);
     }
 
     /** A majority is lost, possibly after the survivors have fallen behind. Some lost nodes may return before they are replaced. */
@@ -338,7 +341,7 @@ final class SimulatedOperator {
             survivors.forEach(nodes::start);
         }
         invariants.switchTo(invariants.newHistory(), Map.of());
-        groups.forEach(group -> recover(group, lost));
+        groups.forEach(group -> commands.recover(group, lost));
         hasAllEvents = false; // The survivors may not have copied them all.
         setMembers(survivors);
         users.startTimer(members);
@@ -347,20 +350,6 @@ final class SimulatedOperator {
             runBeside(some(lost, 1 + random.below(lost.size())));
         }
         replace(List.of(), lost);
-    }
-
-    private void recover(String group, List<NodeId> lost) {
-        nodes.await(
-                "The forced recovery of a group without a majority was refused",
-                () -> commands.planRecovery(group, lost).obstacle().isEmpty(),
-                this::statuses);
-        RecoveryPlan plan = commands.planRecovery(group, lost);
-        invariants.assign(new NodeId(plan.survivors().get(0).node()), new GroupId(group), invariants.current());
-        RecoveryOutcome outcome = commands.recover(plan);
-        invariants.require(
-                outcome.result() == RecoveryOutcome.Result.DONE,
-                "A forced recovery did not complete",
-                outcome::toString);
     }
 
     private void startOldNodes() {

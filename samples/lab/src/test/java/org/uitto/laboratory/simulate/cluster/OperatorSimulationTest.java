@@ -2,12 +2,14 @@ package org.uitto.laboratory.simulate.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.laboratory.simulate.cluster.MixedOperations.Step;
 import org.uitto.laboratory.simulate.cluster.SimulatedOperator.Action;
 
 /** Backups, restores, recoveries, moves and rebuilds keep the invariants. A run throws at its first violation. */
@@ -26,9 +28,13 @@ class OperatorSimulationTest {
     }
 
     private static Set<String> allActions() {
-        return Stream.of(Action.values()).map(Action::name).collect(Collectors.toSet());
+        return Stream.concat(
+                        Stream.of(Action.values()).map(Action::name),
+                        Stream.of(Step.values()).map(step -> "MIXED: " + step))
+                .collect(Collectors.toSet());
     }
 
+    @Tag("thorough")
     @Test
     void everyActionKeepsTheInvariants() {
         Set<String> performed = new TreeSet<>();
@@ -36,6 +42,12 @@ class OperatorSimulationTest {
             performed.addAll(run(seed, seed));
         }
         assertEquals(allActions(), performed);
+    }
+
+    @Test
+    void aGrownClusterIsSplitErasedAndRecovered() {
+        ClusterSimulation.run(
+                1, operator -> operator.mix(List.of(Step.BALANCE, Step.ERASE, Step.LEARNER, Step.SPLIT, Step.RECOVER)));
     }
 
     @Tag("long")

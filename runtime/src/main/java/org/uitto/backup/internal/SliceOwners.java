@@ -1,0 +1,25 @@
+package org.uitto.backup.internal;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Compares the slices of an entity type's groups with its layout. The entity package implements it. All methods block. */
+public interface SliceOwners {
+    /** Returns the entity type that a group of this name would belong to. */
+    static Optional<String> typeOf(String group) {
+        Matcher name = Pattern.compile("entities[0-9]*-(.{1,80})").matcher(group);
+        return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
+    }
+
+    /** Returns the slices of the groups that were created after {@code group}. It owns none of them, whatever its log contains. */
+    BitSet ownedAfter(String group);
+
+    /** Repeats the splits that a recovery has lost in the first group or in a parent, as far as these groups have leaders. */
+    void reconcile();
+
+    /** Describes the slices that have no owner or two, and a split that is stuck. */
+    List<String> problems();
+}

@@ -1,0 +1,165 @@
+package org.uitto.internal.hosting;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+import org.uitto.core.RoleState;
+import org.uitto.core.Transition;
+import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.hosting.ReplicaDeletion.Order;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.Lineage;
+import org.uitto.log.LogPosition;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.log.internal.LogView;
+import org.uitto.log.internal.Tombstone;
+import org.uitto.replicated.internal.compatibility.OlderPeers;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.internal.RoleObserver;
+
+/**
+ * Decides when a node may delete its data of a group. Its own log is not enough: the removal in it may be uncommitted, and a node that was down has
+ * none. So a replica that is not a member, or has no leader, asks the leader from time to time. Observes one start of a replica.
+ */
+final class RemovalCheck implements RoleObserver {
+    private static final Duration MIN_DELAY = Duration.ofSeconds(10);
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** The end and the newest configuration of a log that may be obsolete. */
+    private record Candidate(LogPosition last, Configuration members) {}
+
+    private final NodeEnvironment environment;
+    private final LeaderSearch search;
+    private final GroupId group;
+    private final NodeId self;
+    private final BooleanSupplier isRunning;
+    private final Consumer<Order> delete;
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private volatile @Nullable Candidate candidate;
+    private volatile int historyId = Lineage.NO_ID;
+
+    /** @param isRunning whether this start of the replica has not ended */
+    RemovalCheck(
+            NodeEnvironment environment,
+            LeaderSearch search,
+            GroupId group,
+            BooleanSupplier isRunning,
+            Consumer<Order> delete) {
+        this.environment = environment;
+        this.search = search;
+        this.group = group;
+        this.self = environment.settings().node().orElseThrow();
+        this.isRunning = isRunning;
+        this.delete = delete;
+    }
+
+    @Override
+    public void onHistory(int id) {
+        historyId = id;
+    }
+
+    @Override
+    public void onTransition(RoleState before, Transition transition, LogView log) {
+        RoleState state = transition.next();
+        Configuration members = log.configurationAt(Long.MAX_VALUE).orElse(Configuration.UNKNOWN);
+        // A rejoining node never forgets its leader.
+        boolean isActive =
+                state.leader().isPresent() && !(state instanceof RoleState.Newcomer) && members.isMember(self);
+        boolean hasData = log.last().index() > 0 && !log.last().equals(Tombstone.DELETED);
+        candidate = hasData && !isActive ? new Candidate(log.last(), members) : null;
+        schedule(MIN_DELAY);
+    }
+
+    /** The data of a halted replica is left to the operator. */
+    @Override
+    public void onHalted(RoleState state, String reason, Throwable cause) {
+        candidate = null;
+    }
+
+    private void schedule(Duration delay) {
+        if (candidate != null && !isScheduled.getAndSet(true)) {
+            environment
+                    .system()
+                    .scheduler()
+                    .scheduleOnce(
+                            delay, () -> check(delay), environment.system().executionContext());
+        }
+    }
+
+    private void check(Duration delay) {
+        if (!isRunning.getAsBoolean()) {
+            return;
+        }
+        isScheduled.set(false);
+        Candidate own = candidate;
+        schedule(Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY)));
+        if (own != null && own.last().equals(Tombstone.DELETING)) {
+            delete.accept(new Order(group, own.last(), own.members()));
+        } else if (own != null) {
+            search.contacts()
+                    .apply(group)
+                    .learn(own.members().members().values().stream()
+                            .flatMap(member -> member.contact().stream())
+                            .toList());
+            search.find(group, TIMEOUT)
+                    .thenAccept(found -> found.filter(leader -> excludes(leader.status(), own))
+                            .ifPresent(leader -> checkHistory(leader, own)));
+        }
+    }
+
+    /** Returns whether every voter has a committed configuration without this node, so that none can need its vote or its entries. */
+    private boolean excludes(GroupStatus leader, Candidate own) {
+        Configuration members = leader.configuration();
+        return !members.isMember(self)
+                && members.version() >= ProtocolVersion.FOURTH
+                && leader.configurationIndex() <= leader.commitIndex()
+                && leader.lastLog().compareTo(own.last()) >= 0
+                && leader.peers().stream()
+                        .allMatch(peer ->
+                                !members.isVoter(peer.node()) || peer.matchIndex() >= leader.configurationIndex());
+    }
+
+    /** Asks for the leader's lineage as a proxy does, because another group may have the same name. */
+    private void checkHistory(LeaderSearch.Leader leader, Candidate own) {
+        Behavior<Object> query = Behaviors.setup(context -> {
+            context.setReceiveTimeout(TIMEOUT, Done.getInstance());
+            new RemoteReplicas(environment, group, search.contacts().apply(group), Optional.empty())
+                    .ask(
+                            leader.contact(),
+                            new ReplicaInput.GetLeader(context.getSelf().narrow()));
+            return Behaviors.receiveMessage(reply -> {
+                if (reply instanceof LeaderInfo info
+                        && info.term() == leader.status().term()
+                        && continues(info.lineage().orElse(Lineage.UNKNOWN), own)) {
+                    delete.accept(new Order(group, own.last(), leader.status().configuration()));
+                }
+                return Behaviors.stopped();
+            });
+        });
+        environment.spawn(
+                query, "uitto-removal-" + environment.nextIncarnation() + OlderPeers.NAME_SUFFIX, Props.empty());
+    }
+
+    /** A restore or recovery removes nodes without their group's consent, so it counts only for a node that had left before. */
+    private boolean continues(Lineage leader, Candidate own) {
+        boolean hasLeft = !own.members().isMember(self);
+        return historyId == Lineage.NO_ID
+                ? hasLeft
+                : leader.currentId() == historyId
+                        || (hasLeft && leader.histories().stream().anyMatch(history -> history.id() == historyId));
+    }
+}

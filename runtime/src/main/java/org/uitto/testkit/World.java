@@ -44,6 +44,7 @@ public final class World {
     private boolean areCallbacksDetached;
     private long nowNanos;
     private long steps;
+    private long seedingCount;
 
     private World(long seed, int interleaving) {
         this.seed = seed;
@@ -203,6 +204,7 @@ public final class World {
     public void execute(Runnable task) {
         requireOwnThread();
         if (task instanceof Mailbox mailbox) {
+            seedNextActorUid(); // The mailbox may be that of a new actor, which has used the last number.
             SimulatedNodeIncarnation owner = registry.ownerOf(mailbox);
             if (owner != null && owner.isPaused()) {
                 owner.hold(mailbox);
@@ -311,13 +313,17 @@ public final class World {
         run(due.task(), owner);
     }
 
+    private void seedNextActorUid() {
+        RandomSeeder.seed(SeededRandom.mix(seed ^ SeededRandom.mix(++seedingCount)));
+    }
+
     /** Runs {@code task} now, as a step of {@code owner}. */
     void run(Runnable task, @Nullable SimulatedNodeIncarnation owner) {
         SimulatedNodeIncarnation before = running;
         running = owner;
         depth++;
         steps++;
-        RandomSeeder.seed(SeededRandom.mix(seed ^ SeededRandom.mix(steps)));
+        seedNextActorUid();
         try {
             task.run();
         } catch (Throwable e) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -204,6 +205,31 @@ class WorldTest {
     @Test
     void seedsTheRandomNumbersOfItsThread() {
         assertTrue(RandomSeeder.isSettable());
+    }
+
+    @Test
+    void givesActorsTheSameHashCodesOnEveryThread() throws Exception {
+        List<Integer> here = hashCodesOfChildren();
+
+        assertEquals(5, here.size());
+        assertEquals(
+                here,
+                CompletableFuture.supplyAsync(WorldTest::hashCodesOfChildren, task -> new Thread(task).start())
+                        .get());
+    }
+
+    private static List<Integer> hashCodesOfChildren() {
+        List<Integer> hashCodes = new ArrayList<>();
+        World own = World.ofSeed(1);
+        Behavior<String> parent = Behaviors.setup(context -> {
+            for (int i = 0; i < 5; i++) {
+                hashCodes.add(context.spawnAnonymous(Behaviors.empty()).hashCode());
+            }
+            return Behaviors.empty();
+        });
+        own.boot(SimulationConfig.defaults()).spawn("parent", parent, ref -> {});
+        own.runFor(SECOND);
+        return hashCodes;
     }
 
     @Test

@@ -24,6 +24,8 @@ public final class RandomSeeder {
         return PUT_SEED != null;
     }
 
+    /** Determines the next random number. Later ones also depend on the thread, because each draw adds twice its id to the seed. */
+    @SuppressWarnings("deprecation") // Thread.threadId() needs JDK 19.
     public static void seed(long seed) {
         MethodHandle putSeed = PUT_SEED;
         if (putSeed == null) {
@@ -32,7 +34,8 @@ public final class RandomSeeder {
         ThreadLocalRandom
                 .current(); // Triggers the thread's own lazy seeding first, which would overwrite the seed later.
         try {
-            putSeed.invokeExact(Thread.currentThread(), seed);
+            putSeed.invokeExact(
+                    Thread.currentThread(), seed - 2 * Thread.currentThread().getId());
         } catch (Throwable e) {
             throw new IllegalStateException("Cannot seed the thread's random numbers", e);
         }

@@ -111,6 +111,13 @@ groups:
         annotations:
           summary: The disk store of node {{ $labels.node }} is nearly out of space. Its groups reject writes that would grow their state.
 
+      - alert: UittoRepairStopped
+        expr: max by (cluster) (uitto_node_repair_stopped) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: Automatic repair has stopped and needs an operator.
+
       - alert: UittoMemoryLimit
         expr: uitto_node_memory_full > 0
         for: 1m

@@ -1,11 +1,13 @@
 package org.uitto;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.uitto.balance.Balancing;
+import org.uitto.balance.NodesStatus;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
@@ -37,5 +39,10 @@ record BalancerClusterClient(Operations operations) implements Balancing.Access 
     public CompletionStage<TransferOutcome> transferLeadership(
             String group, Optional<NodeId> target, Duration timeout) {
         return operations.transferLeadership(group, target, timeout);
+    }
+
+    @Override
+    public CompletionStage<Optional<NodesStatus>> nodes(Collection<String> contacts, Duration timeout) {
+        return operations.nodes().status(contacts, timeout);
     }
 }

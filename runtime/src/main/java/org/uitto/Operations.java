@@ -16,6 +16,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.access.Connections;
 import org.uitto.backup.Backups;
 import org.uitto.balance.Balancing;
+import org.uitto.balance.ClusterNodes;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.ErasureQuery;
 import org.uitto.internal.admin.LeaderSearch;
@@ -27,6 +28,8 @@ import org.uitto.internal.admin.RemoteSplitGroups;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.LocalReplicaRunner;
+import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.registry.NodeRegistry;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -54,6 +57,8 @@ import org.uitto.tls.internal.operator.OperatorLogins;
 public final class Operations {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
+    private final NodeRegistry registry;
+    private final ClusterNodes nodes;
     private final LocalReplicaRunner hosting;
     private final ProtocolEventPublisher tap;
     private final AdminClient adminClient;
@@ -64,16 +69,18 @@ public final class Operations {
     private final SplitChecks splitChecks;
 
     Operations(
-            ActorSystem<?> system,
-            UittoSettings settings,
+            NodeEnvironment environment,
+            ClusterNodes nodes,
             LocalReplicaRunner hosting,
             ProtocolEventPublisher tap,
             AdminClient adminClient,
             LeaderSearch search,
             DurableMessages messages,
             BackupClusterClient backupAdapter) {
-        this.system = system;
-        this.settings = settings;
+        this.system = environment.system();
+        this.settings = environment.settings();
+        this.registry = environment.registry();
+        this.nodes = nodes;
         this.hosting = hosting;
         this.tap = tap;
         this.adminClient = adminClient;
@@ -107,6 +114,11 @@ public final class Operations {
         return new Balancing(system, new BalancerClusterClient(this));
     }
 
+    /** Returns the API that lists the nodes and their zones, and controls automatic repair and balancing. */
+    public ClusterNodes nodes() {
+        return nodes;
+    }
+
     /**
      * Reports which members of a group have yet to remove erased entities from their disks. {@code EntityErasure} does this for
      * an entity type.
@@ -134,15 +146,15 @@ public final class Operations {
 
     /**
      * Returns the addresses ({@code host:port}) of all configured members and contact points, and of this node if it
-     * has one.
+     * has one. Nodes that have joined the cluster since are added, and those that it has forgotten are left out.
      */
     public List<String> contacts() {
-        return settings.contacts();
+        return registry.contacts();
     }
 
     /** Returns the number of voters below which a group is reported: the setting {@code uitto.expected-voters}, with {@code auto} resolved. */
     public int expectedVoters() {
-        return settings.expectedVoters().orElse(Math.min(3, contacts().size()));
+        return settings.expectedVoters().orElse(Math.min(3, settings.contacts().size()));
     }
 
     /**

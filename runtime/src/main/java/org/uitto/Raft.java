@@ -24,6 +24,8 @@ import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.hosting.Proxies;
+import org.uitto.internal.registry.RegistryClient;
+import org.uitto.internal.repair.NodeMonitor;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -67,15 +69,18 @@ public final class Raft implements Extension {
         this.proxies = new Proxies(environment, adminClient);
         this.hosting = new LocalReplicaRunner(environment, adminClient, proxies, tap);
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
+        RegistryClient nodes = new RegistryClient(
+                adminClient, environment.settings(), environment.registry(), environment.clock()::millis);
         this.operations = new Operations(
-                system,
-                environment.settings(),
+                environment,
+                nodes,
                 hosting,
                 tap,
                 adminClient,
                 new LeaderSearch(adminClient, proxies::contactsOf),
                 new DurableMessages(system, this::proxy),
                 new BackupClusterClient(environment, hosting, adminClient, proxies::contactsOf));
+        NodeMonitor.start(environment, hosting, nodes, operations.balancing());
     }
 
     private void addShutdownTasks() {

@@ -7,6 +7,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.uitto.log.NodeId;
 
 /**
@@ -44,6 +46,16 @@ public record BalancePlan(
             voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
             coming = Collections.unmodifiableSortedMap(new TreeMap<>(coming));
             leaving = Collections.unmodifiableSortedSet(new TreeSet<>(leaving));
+        }
+
+        /** Describes the move, such as {@code counter: add d, remove a}. */
+        public String describe() {
+            Stream<String> members = Stream.concat(
+                    coming.keySet().stream().map(node -> "add " + node),
+                    leaving.stream().map(node -> "remove " + node));
+            return group + ": "
+                    + Stream.concat(members, leader.stream().map(node -> "transfer leadership to " + node))
+                            .collect(Collectors.joining(", "));
         }
     }
 

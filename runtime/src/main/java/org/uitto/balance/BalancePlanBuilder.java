@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.uitto.balance.BalancePlan.Move;
 import org.uitto.balance.BalancePlan.Share;
+import org.uitto.balance.internal.GroupPlacement;
+import org.uitto.balance.internal.Planner;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -79,7 +82,7 @@ final class BalancePlanBuilder {
             nonVoters.removeAll(voters(leader));
             learners.put(group, nonVoters);
             if (isSelectedBy(goal, group)) {
-                sizes.add(sizeKept(voters(leader).size()));
+                sizes.add(Planner.sizeKept(Math.max(MIN_REPLICAS, voters(leader).size())));
             }
         }));
         this.goal = goal.replicas() > 0 ? goal : goal.onNodes(sizes.isEmpty() ? MIN_REPLICAS : sizes.last());
@@ -88,11 +91,6 @@ final class BalancePlanBuilder {
 
     private static boolean isSelectedBy(BalanceGoal goal, GroupId group) {
         return goal.groups().isEmpty() || goal.groups().contains(group.value());
-    }
-
-    /** Rounds down to an odd number, because an even number of voters tolerates no more failures. */
-    private static int sizeKept(int voters) {
-        return Math.max(MIN_REPLICAS, voters - (voters + 1) % 2);
     }
 
     private static Optional<GroupStatus> leader(Collection<GroupStatus> replicas) {
@@ -108,11 +106,11 @@ final class BalancePlanBuilder {
     }
 
     BalancePlan plan() {
-        return plan(Set.of());
+        return plan(Set.of(), Map.of());
     }
 
     /** @param formerMembers nodes whose names are valid, even if they have no replica and do not reply */
-    BalancePlan plan(Set<NodeId> formerMembers) {
+    BalancePlan plan(Set<NodeId> formerMembers, Map<NodeId, String> zones) {
         SortedSet<NodeId> staying = new TreeSet<>(members);
         staying.addAll(goal.coming().keySet());
         staying.removeAll(goal.leaving());
@@ -133,7 +131,8 @@ final class BalancePlanBuilder {
                 current.put(group, placement(group, all));
             }
         });
-        SortedMap<GroupId, GroupPlacement> planned = new Planner(current, staying, goal.replicas()).plan();
+        SortedMap<GroupId, GroupPlacement> planned =
+                new Planner(current, staying, group -> goal.replicas(), zones).plan();
         List<Move> moves = new ArrayList<>();
         current.forEach((group, placement) -> {
             GroupPlacement after = Objects.requireNonNull(planned.get(group));

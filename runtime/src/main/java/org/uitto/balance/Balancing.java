@@ -1,9 +1,12 @@
 package org.uitto.balance;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -45,6 +48,11 @@ public final class Balancing {
         /** Returns the status of the replicas on the node at {@code contact}. */
         CompletionStage<NodeAnswer> replicas(String contact, Duration timeout);
 
+        /** See {@link ClusterNodes#status(Collection, Duration)}. */
+        default CompletionStage<Optional<NodesStatus>> nodes(Collection<String> contacts, Duration timeout) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+
         /**
          * See {@link org.uitto.Operations#changeMembers}. Refused unless the group's voters are {@code voters}, or this
          * change is already in progress.
@@ -81,7 +89,20 @@ public final class Balancing {
 
     private BalancePlan computePlan(BalanceGoal goal, Set<NodeId> formerMembers, Duration timeout) {
         ReplicaStatusCollector query = new ReplicaStatusCollector(Platform.of(system), access, goal, timeout);
-        return new BalancePlanBuilder(goal, query.run(), query.unresponsiveGroups()).plan(formerMembers);
+        SortedMap<String, List<GroupStatus>> replies = query.run();
+        Optional<NodesStatus> nodes = Platform.of(system).join(access.nodes(replies.keySet(), timeout));
+        boolean wouldBeUndone = nodes
+                .filter(status -> status.state() != NodesStatus.State.OFF && status.state() != NodesStatus.State.PAUSED)
+                .stream()
+                .flatMap(status -> status.nodes().stream())
+                .anyMatch(node ->
+                        replies.containsKey(node.address()) && goal.leaving().contains(node.id()));
+        if (wouldBeUndone) {
+            return BalancePlan.refused("Automatic balancing would move replicas back to " + goal.leaving()
+                    + ". Run \"nodes pause\" first, and \"nodes resume\" when the drained nodes have stopped.");
+        }
+        return new BalancePlanBuilder(goal, replies, query.unresponsiveGroups())
+                .plan(formerMembers, nodes.map(NodesStatus::zones).orElse(Map.of()));
     }
 
     /**

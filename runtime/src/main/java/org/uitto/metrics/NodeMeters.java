@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.Operations;
 import org.uitto.access.InboundConnections;
+import org.uitto.balance.NodesStatus;
 import org.uitto.health.Live;
 import org.uitto.journal.JournalRoom;
 import org.uitto.journal.JournalWatch;
@@ -87,6 +88,17 @@ final class NodeMeters {
                 "seconds",
                 "How far the node's clock is ahead of the median of its peers' clocks; negative if it is behind",
                 () -> clock.skewMillis() / 1000.0);
+        meters.gauge(
+                "uitto.node.repair.stopped",
+                null,
+                "1 while automatic repair and balancing needs an operator",
+                () -> operations
+                                .nodes()
+                                .localStatus()
+                                .filter(status -> status.state() == NodesStatus.State.STOPPED)
+                                .isPresent()
+                        ? 1
+                        : 0);
         registerMemoryMeters(HeapMonitor.get(node));
         registerStoreMeters(Stores.get(node));
         this.journal = Optional.of(settings.getString("uitto.log.journal"))

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -64,8 +65,18 @@ public final class ArteryTransport implements PeerTransport {
      * @param nodes the configured nodes that are not initial members of the group
      * @param time see {@link PeerTransport#discoveryTime()}
      * @param unconfirmed see {@link PeerTransport#unconfirmedNodes()}
+     * @param isNonMember see {@link PeerTransport#isConfirmedNonMember()}
      */
-    public record Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed) {
+    public record Discovery(
+            List<Contact> nodes,
+            Supplier<Duration> time,
+            Supplier<List<String>> unconfirmed,
+            BooleanSupplier isNonMember) {
+        /** Describes a search that lasts as long as the log is empty. */
+        public Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed) {
+            this(nodes, time, unconfirmed, () -> false);
+        }
+
         /** Describes a search that ends after {@code time}, whether or not the nodes reply. */
         public Discovery(List<Contact> nodes, Supplier<Duration> time) {
             this(nodes, time, List::of);
@@ -179,7 +190,12 @@ public final class ArteryTransport implements PeerTransport {
 
     @Override
     public void discover(PeerEnvelope query) {
-        hub.tell(new NodeHub.Discover(query, discovery.nodes()));
+        hub.tell(new NodeHub.Discover(query, isConfirmedNonMember() ? List.of() : discovery.nodes()));
+    }
+
+    @Override
+    public boolean isConfirmedNonMember() {
+        return discovery.isNonMember().getAsBoolean();
     }
 
     @Override

@@ -48,6 +48,7 @@ async function start() {
 }
 
 function onUpdate(id, update) {
+  if (update.placement) showPlacement(update.placement);
   if (update.connections) {
     connections.set(id, update.connections);
     setText($('connections'), `Transport: ${[...new Set(connections.values())].join('; ')}.`);
@@ -256,6 +257,15 @@ function showGroupOptions() {
   renderedOptions = key;
   if (group.name && !names.includes(group.name)) names.unshift(group.name);
   $('group').replaceChildren(...names.map(name => element('option', { value: name, selected: name === group.name }, name)));
+}
+
+function showPlacement({ state, reason, coordinator, nodes: known, decisions }) {
+  setText($('placement-state'), `Automatic balancing is ${state}. ${reason} The coordinator is node ${coordinator}.`);
+  const head = element('tr', {}, ...['Node', 'Address', 'Zone', 'State'].map(title => element('th', { scope: 'col' }, title)));
+  const rows = known.map(node => element('tr', {},
+    ...[node.id, node.address, node.zone ?? '–', node.responsive ? 'up' : 'silent'].map(text => element('td', {}, text))));
+  $('placement-nodes').replaceChildren(element('thead', {}, head), element('tbody', {}, ...rows));
+  $('decisions').replaceChildren(...decisions.map(({ at, text }) => element('li', {}, `${new Date(at).toLocaleString()}: ${text}`)).reverse());
 }
 
 function showGroups() {

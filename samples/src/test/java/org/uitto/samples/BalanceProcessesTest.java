@@ -1,8 +1,12 @@
 package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.await;
 
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
@@ -160,6 +165,71 @@ class BalanceProcessesTest {
                 }
                 assertEquals(ACCOUNTS * EACH, sum);
                 assertEquals(ACCOUNTS, joined(sharding.count(Account.KEY, TIMEOUT)));
+            } finally {
+                ActorSystems.stop(client);
+            }
+        }
+    }
+
+    private static void awaitNodes(LocalCluster cluster, Predicate<String> condition) {
+        System.out.println(await().atMost(Duration.ofMinutes(4))
+                .pollInterval(Duration.ofSeconds(5))
+                .until(() -> run(cluster, "nodes").out(), condition));
+    }
+
+    /** Runs no command that changes anything. The first three nodes share two zones. */
+    @Test
+    void aClusterGrowsRepairsItselfAndSurvivesTheLossOfAZone() throws Exception {
+        LocalCluster.Options options = new LocalCluster.Options(
+                "uitto { entities.groups = 4, auto-balance { enabled = on, repair-after = 30 s } }", List.of());
+        try (LocalCluster cluster =
+                LocalCluster.create(SampleActor.ACCOUNTS, options.withJoining(List.of("d", "e", "f")))) {
+            List<String> nodes = List.of("a", "b", "c", "d", "e", "f");
+            for (String node : nodes) {
+                Files.writeString(
+                        cluster.configOf(node),
+                        "\nuitto.zone = z" + nodes.indexOf(node) / 2,
+                        StandardOpenOption.APPEND);
+            }
+            cluster.startAll();
+            ActorSystem<Void> client = LongTimeoutClient.of(cluster);
+            try {
+                ClusterSharding sharding = ClusterSharding.get(client);
+                LatencyRecorder<Long> deposits = new LatencyRecorder<>();
+                ClosedLoopLoadGenerator<Object, Long> load = new ClosedLoopLoadGenerator<>(
+                        client,
+                        () -> sharding.entityRefFor(Account.KEY, randomAccount())
+                                .<Long>askWithStatus(replyTo -> new Deposit(1, replyTo), TIMEOUT),
+                        deposits);
+                load.start(2);
+                deposits.awaitMore(100);
+                assertTrue(run(cluster, "status").out().contains("if zone z0 fails"));
+
+                nodes.forEach(cluster::start);
+                awaitNodes(
+                        cluster,
+                        out -> out.contains("is idle")
+                                && nodes.stream().skip(3).allMatch(node -> out.contains("add " + node)));
+                cluster.kill("c");
+                awaitNodes(cluster, out -> out.contains("is idle") && out.contains("Node c is forgotten"));
+                CommandRun repaired = run(cluster, "status");
+                assertEquals(0, repaired.exitCode(), repaired::toString);
+                assertFalse(repaired.out().contains("if zone"), repaired::toString);
+                cluster.kill("e");
+                cluster.kill("f");
+                awaitNodes(cluster, out -> out.contains("is stopped. Nodes [e, f] are silent"));
+                deposits.awaitMore(200);
+                joined(load.stop());
+
+                long sum = 0;
+                for (int i = 0; i < ACCOUNTS; i++) {
+                    sum += joined(sharding.entityRefFor(Account.KEY, "account-" + i)
+                                    .<State>ask(Look::new, TIMEOUT))
+                            .balance();
+                }
+                System.out.println(sum + " deposits, the slowest in " + deposits.millis(1_000) + " ms");
+                assertEquals(List.of(), List.copyOf(deposits.failures));
+                assertEquals(deposits.nanos.size(), sum);
             } finally {
                 ActorSystems.stop(client);
             }

@@ -53,6 +53,7 @@ class MainTest {
                 "members promote",
                 "split",
                 "balance",
+                "nodes",
                 "demo",
                 "bench",
                 "bench-journal",

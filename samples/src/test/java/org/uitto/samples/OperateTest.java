@@ -88,6 +88,7 @@ class OperateTest {
                         "members",
                         "split",
                         "balance",
+                        "nodes",
                         "upgrade",
                         "backup",
                         "restore",

@@ -38,9 +38,12 @@ import org.uitto.backup.Backups.Wanted;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetExtent;
 import org.uitto.backup.internal.source.BackupSource;
+import org.uitto.balance.NodesStatus;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityInspection;
+import org.uitto.internal.registry.Registry;
+import org.uitto.internal.registry.RegistryMessage;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
@@ -116,8 +119,12 @@ class OperatorCertificateTest {
     }
 
     private ActorSystem<Void> node(String id, String contact, String settings) {
+        return node("node", id, contact, settings);
+    }
+
+    private ActorSystem<Void> node(String certificate, String id, String contact, String settings) {
         ActorSystem<Void> node =
-                start("node", """
+                start(certificate, """
                 uitto { node = %1$s, contact-points = [] }
                 uitto.journal { directory = "%2$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
                 uitto.snapshot-store.directory = "%2$s/snapshots"
@@ -273,5 +280,47 @@ class OperatorCertificateTest {
         for (Proof proof : List.of(otherKey, otherAuthority, new Proof(new byte[0], new byte[0]))) {
             assertThrows(GeneralSecurityException.class, () -> node.verify("login", proof));
         }
+    }
+
+    @Test
+    void onlyNodesWithAnOperatorsCertificateJoinByThemselves() {
+        String automatic = "uitto.auto-balance { enabled = on, repair-after = 10 s }\n";
+        String joining = "uitto.contact-points = [\"" + first + "\"]\n";
+        ActorSystem<Void> a = node("operator", "a", first, automatic + "uitto.members.a = \"" + first + "\"");
+        RuntimeException refused = assertThrows(
+                RuntimeException.class, () -> node("x", "127.0.0.1:" + LoopbackPorts.one(), automatic + joining));
+        assertTrue(String.valueOf(refused.getMessage()).contains("make-certificates --operator"), refused::toString);
+        for (String id : List.of("b", "c")) {
+            node("operator", id, "127.0.0.1:" + LoopbackPorts.one(), automatic + joining);
+        }
+
+        await().atMost(TIMEOUT)
+                .until(() -> joined(operations(a).statuses(TIMEOUT))
+                                .groups()
+                                .get(0)
+                                .group()
+                                .configuration()
+                                .voters()
+                                .size()
+                        == 3);
+
+        ActorSystem<Void> client = client("client");
+        assertTrue(assertThrows(
+                        CompletionException.class,
+                        () -> joined(operations(client).nodes().pause(TIMEOUT)))
+                .toString()
+                .contains(NEEDS));
+        assertTrue(askDirectly(
+                        client,
+                        RegistryMessage.ACTOR,
+                        RegistryMessage.Updated.class,
+                        replyTo -> new RegistryMessage.Update(Registry.EMPTY, replyTo))
+                .join()
+                .refusal()
+                .isPresent());
+        joined(operations(a).nodes().pause(TIMEOUT));
+        assertEquals(
+                NodesStatus.State.PAUSED,
+                joined(operations(client).nodes().status(TIMEOUT)).orElseThrow().state());
     }
 }

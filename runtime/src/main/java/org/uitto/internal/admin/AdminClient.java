@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -122,6 +123,23 @@ public final class AdminClient {
     /** Lists the groups of the node at {@code contact}, sorted by name. */
     public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
         return directory(contact, timeout).thenApply(Groups::groups);
+    }
+
+    /** Returns the {@linkplain Groups#version() protocol version} of the node at {@code contact}, by a request that every release supports. */
+    public CompletionStage<OptionalInt> version(String contact, Duration timeout) {
+        Optional<GroupId> afterAll = Optional.of(new GroupId("z".repeat(100)));
+        return ask(
+                        settings.members().groupsPath(parseAddress(contact)),
+                        Groups.class,
+                        replyTo -> new ListGroups(afterAll, replyTo),
+                        timeout)
+                .thenApply(Groups::version);
+    }
+
+    /** Sends a request to the actor at {@code path}. */
+    public <Reply> CompletionStage<Reply> ask(
+            String path, Class<Reply> reply, Function<ActorRef<Reply>, ?> request, Duration timeout) {
+        return ask(remoting.select(path), reply, request, timeout);
     }
 
     /** Returns all groups of the node at {@code contact} as one page. */

@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import com.typesafe.config.Config;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +27,12 @@ import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.logging.ClusterEventLog;
 import org.uitto.internal.logging.GroupMdc;
 import org.uitto.internal.logging.RoleChangePublisher;
+import org.uitto.internal.registry.NodeRegistry;
 import org.uitto.internal.settings.PekkoVersionCheck;
 import org.uitto.internal.settings.StartupCheck;
 import org.uitto.internal.settings.UittoSettings;
+import org.uitto.journal.JournalRoom;
+import org.uitto.journal.SegmentJournal;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.node.ClusterClock;
@@ -39,8 +43,10 @@ import org.uitto.pieces.MessageBatching;
 import org.uitto.platform.Platform;
 import org.uitto.reach.Lookout;
 import org.uitto.reach.Misaddressed;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftInput;
+import org.uitto.store.internal.StoreProvider;
 import org.uitto.store.internal.snapshot.SnapshotDisk;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.tls.Certificates;
@@ -51,6 +57,7 @@ import org.uitto.tls.internal.operator.OperatorGateway;
 public final class ActorSystemEnvironment implements NodeEnvironment {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
+    private final NodeRegistry registry;
     private final Remoting remoting;
     private final CriticalActorWatcher criticalActors;
     private final PluginWatcher pluginWatcher;
@@ -69,6 +76,7 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
         PekkoVersionCheck.run(system);
         this.settings = UittoSettings.of(system);
         StartupCheck.run(system, settings);
+        this.registry = new NodeRegistry(settings);
         InboundConnections.of(Adapter.toClassic(system));
         this.criticalActors = new CriticalActorWatcher(system, settings.node().isPresent());
         criticalActors.add(LargeMessages.get(system).hub());
@@ -92,6 +100,23 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
     @Override
     public UittoSettings settings() {
         return settings;
+    }
+
+    @Override
+    public NodeRegistry registry() {
+        return registry;
+    }
+
+    @Override
+    public boolean hasCapacity() {
+        Config config = system.settings().config();
+        String plugin = config.getString("uitto.log.journal");
+        boolean isEmbedded = !plugin.isEmpty()
+                && config.hasPath(plugin + ".class")
+                && config.getString(plugin + ".class").equals(SegmentJournal.class.getName());
+        return !HeapMonitor.get(system).isFull()
+                && stores().started().flatMap(StoreProvider::diskShortage).isEmpty()
+                && !(isEmbedded && JournalRoom.of(config, plugin).freeBytes() == 0);
     }
 
     @Override

@@ -69,7 +69,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     @Override
     public List<String> contacts() {
         return Stream.concat(
-                        settings.contacts().stream(),
+                        environment.registry().contacts().stream(),
                         members.values().stream().flatMap(known -> known.contacts().stream()))
                 .distinct()
                 .toList();

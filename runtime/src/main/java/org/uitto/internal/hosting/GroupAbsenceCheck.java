@@ -2,9 +2,13 @@ package org.uitto.internal.hosting;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
@@ -20,28 +24,36 @@ final class GroupAbsenceCheck {
     private final GroupId group;
     private final Duration startTime;
     private final LongSupplier clock;
-    private final List<Node> nodes;
+    private final Supplier<List<Contact>> contacts;
+    private final Map<Contact, Node> nodes = new ConcurrentHashMap<>();
 
     /** @param startTime how long a node that has just become reachable may take to start its replicas */
-    GroupAbsenceCheck(AdminClient admin, GroupId group, List<Contact> nodes, Duration startTime, LongSupplier clock) {
+    GroupAbsenceCheck(
+            AdminClient admin,
+            GroupId group,
+            Supplier<List<Contact>> contacts,
+            Duration startTime,
+            LongSupplier clock) {
         this.clock = clock;
         this.admin = admin;
         this.group = group;
         this.startTime = startTime;
-        this.nodes = nodes.stream().map(contact -> new Node(contact.toString())).toList();
+        this.contacts = contacts;
+    }
+
+    private Stream<Node> nodes() {
+        return contacts.get().stream()
+                .map(contact -> nodes.computeIfAbsent(contact, added -> new Node(added.toString())));
     }
 
     /** Returns the addresses of the nodes that may have the group, and asks them again. */
     List<String> unconfirmed() {
-        return nodes.stream()
-                .filter(node -> !node.poll())
-                .map(node -> node.contact)
-                .toList();
+        return nodes().filter(node -> !node.poll()).map(node -> node.contact).toList();
     }
 
     /** Returns the highest protocol version that all nodes accept; {@link ClusterVersion#PENDING} until all have confirmed. */
     int version() {
-        return nodes.stream().mapToInt(node -> node.version).reduce(ProtocolVersion.PRESENT, Math::min);
+        return nodes().mapToInt(node -> node.version).reduce(ProtocolVersion.PRESENT, Math::min);
     }
 
     /** Returns the version that a node accepts; {@link ClusterVersion#PENDING} if it may have the group. */

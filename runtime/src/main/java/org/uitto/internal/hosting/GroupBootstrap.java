@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.NonMemberCheck;
 import org.uitto.internal.settings.SettingException;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.Configuration;
@@ -38,8 +40,13 @@ final class GroupBootstrap {
      * group.
      */
     Configuration configuration(ReplicaDefinition actor) {
-        if (actor.addresses().isPresent()) {
-            return configuration(actor.addresses().get());
+        Optional<Map<String, String>> addresses = actor.addresses()
+                .or(() -> environment
+                        .registry()
+                        .initialMembers()
+                        .filter(any -> actor.members().isEmpty()));
+        if (addresses.isPresent()) {
+            return configuration(addresses.get());
         }
         Map<NodeId, Member> bootstrap = new TreeMap<>();
         settings.members().contacts().forEach((node, contact) -> {
@@ -67,13 +74,18 @@ final class GroupBootstrap {
                 : Configuration.UNKNOWN;
     }
 
+    /** Returns whether the cluster has replaced initial members since a replica started with {@code bootstrap}. */
+    boolean isOutdated(ReplicaDefinition actor, Configuration bootstrap) {
+        return !configuration(actor).voters().equals(bootstrap.voters());
+    }
+
     GroupAbsenceCheck absenceCheck(GroupId group, Configuration bootstrap, boolean isFromSplit) {
         // The log of its parent shows that the group of a split is new.
         boolean needsReplies = !isFromSplit && !settings.bootstrapDelay().isZero();
         return new GroupAbsenceCheck(
                 admin,
                 group,
-                needsReplies ? nodesOutside(bootstrap) : List.of(),
+                () -> needsReplies ? nodesOutside(bootstrap) : List.of(),
                 settings.bootstrapDelay(),
                 environment::nanoTime);
     }
@@ -82,7 +94,8 @@ final class GroupBootstrap {
      * Connecting is slow only right after this node has started. Later, a few heartbeat intervals are enough for a
      * reply.
      */
-    ArteryTransport.Discovery discovery(Configuration bootstrap, GroupAbsenceCheck absence) {
+    ArteryTransport.Discovery discovery(
+            ReplicaDefinition actor, Configuration bootstrap, GroupAbsenceCheck absence, NonMemberCheck nonMember) {
         List<Contact> others = nodesOutside(bootstrap);
 
         Duration shortest = settings.raft().electionTimeoutMin().dividedBy(others.isEmpty() ? 2 : 1);
@@ -94,16 +107,22 @@ final class GroupBootstrap {
                     Duration left = settings.bootstrapDelay().minusNanos(environment.nanoTime() - startedAtNanos);
                     return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
                 },
-                absence::unconfirmed);
+                () -> environment.registry().isLoaded() && !isOutdated(actor, bootstrap)
+                        ? absence.unconfirmed()
+                        : List.of(settings.self().orElseThrow().toString()),
+                nonMember::isConfirmed);
     }
 
     private List<Contact> nodesOutside(Configuration bootstrap) {
-        Set<Contact> others = new LinkedHashSet<>(settings.members().contacts().values());
-        others.addAll(settings.contactPoints());
-        bootstrap
-                .members()
-                .keySet()
-                .forEach(node -> settings.members().contactOf(node).ifPresent(others::remove));
-        return List.copyOf(others);
+        Set<String> others = new LinkedHashSet<>(environment.registry().contacts());
+        others.remove(settings.self().orElseThrow().toString());
+        bootstrap.members().forEach((node, member) -> {
+            member.contact().ifPresent(others::remove);
+            settings.members().contactOf(node).ifPresent(contact -> others.remove(contact.toString()));
+            // The registry may still have the address from before a restart.
+            Optional.ofNullable(environment.registry().value().nodes().get(node))
+                    .ifPresent(known -> others.remove(known.address()));
+        });
+        return others.stream().map(AdminClient::parseAddress).toList();
     }
 }

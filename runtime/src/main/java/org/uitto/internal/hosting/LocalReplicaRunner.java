@@ -76,6 +76,7 @@ public final class LocalReplicaRunner {
                 "this system is not a member, so it cannot run a replica of " + actor.group()
                         + ". Set it to one of uitto.members, or use Raft.ref instead of Raft.start."));
         replicas.prepareData();
+        environment.registry().open(props -> environment.spawn(props, "uitto-registry"));
         services.orElseThrow().placeLeader(actor);
         supervisor.register(actor);
 
@@ -141,6 +142,11 @@ public final class LocalReplicaRunner {
     /** Returns a live view of the running replicas, sorted by group name. */
     public SortedMap<GroupId, ActorRef<ReplicaInput>> running() {
         return hosted.running();
+    }
+
+    /** Returns the highest protocol version that a group of this node uses; 0 while it reads its data. */
+    public int protocolVersion() {
+        return factory.orElseThrow().protocolVersion();
     }
 
     /** Returns whether this system must query other nodes for the members of {@code group}. */

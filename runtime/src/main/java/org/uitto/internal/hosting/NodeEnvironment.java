@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.registry.NodeRegistry;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.node.ClusterClock;
@@ -30,6 +31,12 @@ public interface NodeEnvironment {
     ActorSystem<?> system();
 
     UittoSettings settings();
+
+    /** Returns the nodes of the cluster, as far as this process knows them. */
+    NodeRegistry registry();
+
+    /** Returns whether memory and disk permit another replica. May block. */
+    boolean hasCapacity();
 
     /** Returns the monotonic time. */
     long nanoTime();

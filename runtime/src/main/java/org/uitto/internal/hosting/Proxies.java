@@ -62,7 +62,8 @@ public final class Proxies {
 
     /** Returns the known candidate addresses of the replicas of {@code group}. */
     public KnownAddresses contactsOf(GroupId group) {
-        return contacts.computeIfAbsent(group, added -> new KnownAddresses(settings.contacts()));
+        return contacts.computeIfAbsent(
+                group, added -> new KnownAddresses(settings.contacts(), environment.registry()::contacts));
     }
 
     private ActorRef<Object> newProxy(GroupId group) {

@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.admin.NonMemberCheck;
 import org.uitto.internal.logging.RoleChangePublisher;
 import org.uitto.internal.settings.PersistencePluginStarter;
 import org.uitto.internal.settings.SettingException;
@@ -107,9 +108,7 @@ final class ReplicaFactory {
         this.clusterVersion = new ClusterVersion(
                 this::openVersionStore, () -> hosted.running().keySet(), awaitingStartPermit::contains);
         environment.spawnService(
-                GroupDirectory.create(
-                        () -> hosted.listed().keySet(),
-                        () -> OptionalInt.of(clusterVersion.orElse(ProtocolVersion.PRESENT))),
+                GroupDirectory.create(() -> hosted.listed().keySet(), () -> OptionalInt.of(protocolVersion())),
                 Members.GROUPS);
     }
 
@@ -149,6 +148,10 @@ final class ReplicaFactory {
                 settings.node().orElseThrow(), owner, props -> environment.spawn(props, "uitto-version"));
     }
 
+    int protocolVersion() {
+        return clusterVersion.orElse(ProtocolVersion.PRESENT);
+    }
+
     synchronized void prepareData() {
         if (!isDataPrepared) {
             PersistencePluginStarter.prepare(system);
@@ -181,7 +184,7 @@ final class ReplicaFactory {
         return number -> {
             ReplicaDeletion.Order deletion = deletions.remove(actor.group());
             return deletion == null
-                    ? new Incarnation(actor.group(), number, bootstrap, behavior).replica()
+                    ? new Incarnation(actor, number, bootstrap, behavior).replica()
                     : ReplicaDeletion.create(environment, deletion, () -> supervisor.restart(actor.group(), number));
         };
     }
@@ -210,6 +213,7 @@ final class ReplicaFactory {
 
     /** One start of a replica: the parts that it shares with its Raft actor. */
     private final class Incarnation {
+        private final ReplicaDefinition actor;
         private final GroupId group;
         private final ReplicaAddress own;
         private final Configuration bootstrap;
@@ -220,8 +224,10 @@ final class ReplicaFactory {
         private final LocalHistory localHistory;
         private final ReplicaInstrumentation instrumentation;
 
-        Incarnation(GroupId group, int number, Configuration bootstrap, ReplicatedBehavior<?, ?, ?> behavior) {
-            this.group = group;
+        Incarnation(
+                ReplicaDefinition actor, int number, Configuration bootstrap, ReplicatedBehavior<?, ?, ?> behavior) {
+            this.actor = actor;
+            this.group = actor.group();
             this.own = new ReplicaAddress(settings.self().orElseThrow(), number);
             this.bootstrap = bootstrap;
             this.behavior = behavior;
@@ -270,6 +276,7 @@ final class ReplicaFactory {
             boolean inheritsState = StateMachineDefinition.of(behavior).inheritsState();
             Optional<EventHistoryLossCheck> history = events.historyCheck(group);
             GroupAbsenceCheck absence = bootstraps.absenceCheck(group, bootstrap, inheritsState);
+            NonMemberCheck nonMember = new NonMemberCheck(search, group, self);
             RaftSetup setup = new RaftSetup(
                     group,
                     self,
@@ -283,11 +290,11 @@ final class ReplicaFactory {
                             group,
                             contacts,
                             hub,
-                            bootstraps.discovery(bootstrap, absence)),
+                            bootstraps.discovery(actor, bootstrap, absence, nonMember)),
                     stateMachine,
                     environment::nanoTime,
                     environment.newRandom(),
-                    observer().and(history.isPresent() ? history.get() : RoleObserver.NONE),
+                    observer().and(nonMember).and(history.isPresent() ? history.get() : RoleObserver.NONE),
                     index -> history.map(check -> check.isCopied(index)).orElse(true),
                     inheritsState,
                     () -> Math.min(settings.initialVersion(), clusterVersion.orElse(absence.version())),
@@ -296,6 +303,14 @@ final class ReplicaFactory {
                 hub.tell(new NodeHub.Hosted(group, context.getSelf()));
                 return setup.behaviorWithPermit(startPermitter, () -> awaitingStartPermit.remove(group));
             }));
+        }
+
+        private void restartIfOutdated() {
+            if (bootstraps.isOutdated(actor, bootstrap)) {
+                system.scheduler()
+                        .scheduleOnce(
+                                Duration.ZERO, () -> supervisor.restart(group, own.start()), system.executionContext());
+            }
         }
 
         private RoleObserver observer() {
@@ -307,6 +322,7 @@ final class ReplicaFactory {
                     .and(version)
                     .and(clusterVersion.observer(group))
                     .and(localHistory)
+                    .and(environment.registry().replicas().observer(group, self, this::restartIfOutdated))
                     .and(logBudget.observer(group, own.start()))
                     .and(
                             StateMachineDefinition.of(behavior).hostsEntities()

@@ -2,6 +2,7 @@ package org.uitto.internal.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.settings.Finding;
 import org.uitto.settings.SettingsReview;
 import org.uitto.store.internal.Stores;
+import org.uitto.tls.OperatorKeys;
 import org.uitto.tls.TlsReview;
 
 /** Checks the configuration as a whole at startup. {@link UittoSettings} validates the individual values. */
@@ -71,9 +73,26 @@ public final class StartupCheck {
         }
         if (settings.node().isPresent()) {
             EmbeddedStores.check(config);
+            if (settings.repair().isEnabled() && config.getBoolean(OperatorKeys.REQUIRED)) {
+                requireOperatorCertificate(config);
+            }
             if (Stores.get(system).isAnyOnDisk()) {
                 Stores.get(system).provider();
             }
+        }
+    }
+
+    private static void requireOperatorCertificate(Config config) {
+        try {
+            OperatorKeys keys = new OperatorKeys(config);
+            keys.verify("self-check", keys.sign("self-check"));
+        } catch (GeneralSecurityException e) {
+            throw SettingException.at(
+                    config,
+                    RepairSettings.ENABLED,
+                    "this node would change members, which needs an operator's certificate, but " + e.getMessage()
+                            + ". Create one with \"config/make-certificates --operator --renew tls "
+                            + config.getString("uitto.node") + "\"; see docs/operate/security.md.");
         }
     }
 

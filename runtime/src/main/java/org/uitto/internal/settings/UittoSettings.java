@@ -58,7 +58,8 @@ public record UittoSettings(
         Duration memberRefreshInterval,
         LeaderSettings leaders,
         Duration comparisonInterval,
-        EventSettings events) {
+        EventSettings events,
+        RepairSettings repair) {
     private static final String EXPECTED_VOTERS = "uitto.expected-voters";
     private static final String TRANSPORT = "pekko.remote.artery.transport";
     private static final Duration MIN_RETENTION = Duration.ofMinutes(1);
@@ -113,7 +114,8 @@ public record UittoSettings(
                 duration(config, "uitto.proxy.ask-around-interval"),
                 leaders(config),
                 durationOrOff(config, "uitto.comparison.interval"),
-                events(config));
+                events(config),
+                RepairSettings.of(config));
     }
 
     /**
@@ -410,7 +412,7 @@ public record UittoSettings(
         return (int) size;
     }
 
-    private static boolean flag(Config config, String path) {
+    static boolean flag(Config config, String path) {
         return parsed(config, path, () -> config.getBoolean(path), "neither on nor off.");
     }
 

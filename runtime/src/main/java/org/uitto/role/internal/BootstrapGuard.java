@@ -48,6 +48,7 @@ final class BootstrapGuard {
 
     /** Returns whether the node must not take part in a bootstrap now. */
     boolean isClosed() {
+        existsElsewhere |= node.setup.transport().isConfirmedNonMember();
         return couldBootstrap() && (existsElsewhere || isDiscovering());
     }
 
@@ -126,7 +127,7 @@ final class BootstrapGuard {
             node.logger()
                     .warn(
                             "Node {} does not bootstrap group {} yet: it may exist on the nodes at {}, which are unreachable or have"
-                                    + " not loaded their data. Start them. If they are gone permanently, remove them from uitto.members and"
+                                    + " not loaded their data. Start them. If they are gone permanently, run \"nodes forget\" or, before protocol version 4, remove them from uitto.members and"
                                     + " uitto.contact-points, and restart this node.",
                             node.setup.self(),
                             node.setup.group(),

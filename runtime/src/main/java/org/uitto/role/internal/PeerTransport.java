@@ -62,6 +62,11 @@ public interface PeerTransport {
         return List.of();
     }
 
+    /** Returns whether the leader has confirmed that this node is not a member, so that it need not call its peers. */
+    default boolean isConfirmedNonMember() {
+        return false;
+    }
+
     /** Ends {@link #quiesce}. */
     void wake();
 

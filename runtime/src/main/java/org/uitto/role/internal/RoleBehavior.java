@@ -293,7 +293,9 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         // A single initial member needs no confirmation, so its election must wait. A rejoining node only repeats its
         // hello.
         boolean mustWait = node.bootstrapGuard().isClosed() && !(state instanceof RoleState.Newcomer);
-        return mustWait ? same(node.electionTimeout()::restart) : decide(Rules::onElectionTimeout);
+        return mustWait || node.setup.transport().isConfirmedNonMember()
+                ? same(node.electionTimeout()::restart)
+                : decide(Rules::onElectionTimeout);
     }
 
     private Behavior<RaftInput> onStateMachineFailed(StateMachineFailed failed) {

@@ -31,7 +31,7 @@ class GroupAbsenceCheckTest {
             GroupAbsenceCheck check = new GroupAbsenceCheck(
                     new AdminClient(system, UittoSettings.of(system), new ArteryRemoting(system)),
                     new GroupId("new"),
-                    List.of(),
+                    List::of,
                     Duration.ZERO,
                     System::nanoTime);
             Groups withoutVersion = new Groups(List.of(new GroupId("old")), false);

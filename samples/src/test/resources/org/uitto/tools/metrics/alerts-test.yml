@@ -115,6 +115,18 @@ tests:
           - exp_labels: { severity: critical, cluster: one, node: a }
             exp_annotations: { summary: 'Node a has reached its memory limit. Its groups reject writes that would grow their state.' }
 
+  - name: Automatic repair stops
+    interval: 1m
+    input_series:
+      - { series: 'uitto_node_repair_stopped{cluster="one",node="a"}', values: '0x5 1x10' }
+    alert_rule_test:
+      - { eval_time: 7m, alertname: UittoRepairStopped, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: UittoRepairStopped
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one }
+            exp_annotations: { summary: 'Automatic repair has stopped and needs an operator.' }
+
   - name: One command is refused, and then all the time
     interval: 15s
     input_series:

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.uitto.log.Lineage;
 
 /**
@@ -18,6 +19,7 @@ public final class KnownAddresses {
     private static final int MAX_LEARNED = 64;
 
     private final List<String> configured;
+    private final Supplier<List<String>> nodes;
 
     /** Guarded by this object's lock; the newest last. */
     private final Set<String> learned = new LinkedHashSet<>();
@@ -26,7 +28,13 @@ public final class KnownAddresses {
 
     /** Creates the set with the {@code configured} addresses. */
     public KnownAddresses(List<String> configured) {
+        this(configured, List::of);
+    }
+
+    /** Creates a set that also has the current addresses of the cluster's {@code nodes}. */
+    public KnownAddresses(List<String> configured, Supplier<List<String>> nodes) {
         this.configured = List.copyOf(configured);
+        this.nodes = nodes;
     }
 
     /** Records that the group has members at {@code contacts}. */
@@ -46,9 +54,10 @@ public final class KnownAddresses {
 
     /** Returns all addresses, the configured ones first. */
     public synchronized List<String> all() {
-        List<String> all = new ArrayList<>(configured);
+        Set<String> all = new LinkedHashSet<>(configured);
         all.addAll(learned);
-        return all;
+        all.addAll(nodes.get());
+        return new ArrayList<>(all);
     }
 
     /** See {@link ReplicaLocator#localHistory}. */

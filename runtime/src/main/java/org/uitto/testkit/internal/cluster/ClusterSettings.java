@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.uitto.internal.settings.EventSettings;
 import org.uitto.internal.settings.LeaderSettings;
+import org.uitto.internal.settings.RepairSettings;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
@@ -57,6 +59,7 @@ public final class ClusterSettings {
     private boolean comparesStates;
     private double diskStoreChance;
     private boolean keepsEvents;
+    private Function<NodeId, RepairSettings> repair = node -> RepairSettings.NO_MONITORING;
 
     /** @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested */
     public ClusterSettings(RaftSettings raft, long snapshotAfterBytes) {
@@ -95,6 +98,12 @@ public final class ClusterSettings {
     /** Sets {@code uitto.raft.initial-protocol-version}. */
     public ClusterSettings initialVersion(int value) {
         initialVersion = value;
+        return this;
+    }
+
+    /** Sets {@code uitto.zone} and {@code uitto.auto-balance} of each machine. */
+    public ClusterSettings repair(Function<NodeId, RepairSettings> value) {
+        repair = value;
         return this;
     }
 
@@ -152,7 +161,8 @@ public final class ClusterSettings {
                 Duration.ofSeconds(30),
                 LEADERS,
                 Duration.ofSeconds(comparesStates ? 2 : 0),
-                new EventSettings(keepsEvents ? EventSettings.Scope.ALL : EventSettings.Scope.NONE, Optional.empty()));
+                new EventSettings(keepsEvents ? EventSettings.Scope.ALL : EventSettings.Scope.NONE, Optional.empty()),
+                repair.apply(id));
     }
 
     /** Sets the probability that a process uses the disk store. Between 0 and 1, restarts move entities between the stores. */

@@ -140,6 +140,11 @@ public class SimulatedCluster {
         return invariants;
     }
 
+    /** Returns whether {@code node} reports free memory and disk space. */
+    protected boolean hasCapacity(NodeId node) {
+        return true;
+    }
+
     /** Fails the run. */
     protected void onViolation(GroupId group, AssertionError violation) {
         world.fail(violation);

@@ -28,6 +28,7 @@ import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.hosting.ActorWatcher;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
+import org.uitto.internal.registry.NodeRegistry;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -53,6 +54,7 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     private final SimulatedNode node;
     private final int incarnation;
     private final UittoSettings settings;
+    private final NodeRegistry registry;
     private final ActorRef<Object> root;
     private final ClusterClock clock;
     private final SeededRandom random;
@@ -66,6 +68,7 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
         this.cluster = cluster;
         this.node = node;
         this.settings = settings;
+        this.registry = new NodeRegistry(settings);
         ExtendedActorSystem classic =
                 (ExtendedActorSystem) Adapter.toClassic(cluster.system().system());
         this.root = spawnBelow(classic.guardian(), rootBehavior(), node.begin(), Props.empty());
@@ -154,6 +157,16 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
 
     public SimulatedStoreProvider storeProvider() {
         return storeProvider;
+    }
+
+    @Override
+    public NodeRegistry registry() {
+        return registry;
+    }
+
+    @Override
+    public boolean hasCapacity() {
+        return cluster.hasCapacity(id());
     }
 
     @Override

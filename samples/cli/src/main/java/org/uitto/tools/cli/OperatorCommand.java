@@ -7,6 +7,7 @@ import org.uitto.tools.operations.BalanceCommand;
 import org.uitto.tools.operations.EraseCommand;
 import org.uitto.tools.operations.GroupsCommand;
 import org.uitto.tools.operations.MembersCommand;
+import org.uitto.tools.operations.NodesCommand;
 import org.uitto.tools.operations.RebuildCommand;
 import org.uitto.tools.operations.RecoverCommand;
 import org.uitto.tools.operations.RestoreCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
             MembersCommand.class,
             SplitCommand.class,
             BalanceCommand.class,
+            NodesCommand.class,
             UpgradeCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

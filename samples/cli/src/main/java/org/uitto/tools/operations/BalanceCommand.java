@@ -141,7 +141,7 @@ public final class BalanceCommand extends ClusterCommand {
                         .toCompletableFuture()
                         .join(),
                 (move, number, count) -> {
-                    printText(number + " of " + count + ": " + describe(move) + ".");
+                    printText(number + " of " + count + ": " + move.describe() + ".");
                     return execute(balancing, move);
                 },
                 System::nanoTime);
@@ -152,10 +152,7 @@ public final class BalanceCommand extends ClusterCommand {
                 && plan.moves().isEmpty()
                 && plan.remarks().isEmpty()) {
             printText("The cluster is balanced." + releasedNodesText);
-            if (!added.isEmpty() || leaving != null) {
-                printText("Set uitto.members to " + plan.shares().keySet()
-                        + " on each of these nodes before its next restart.");
-            }
+
             return ExitCode.OK;
         }
         printError("The cluster is not fully balanced. Fix the problems above, and run the same command again.");
@@ -189,16 +186,6 @@ public final class BalanceCommand extends ClusterCommand {
         }
         ClusterView before = ClusterView.query(raft, cluster.timeout());
         return new FormerMembers(before.groups(), before).advice(nodes);
-    }
-
-    /** Describes a move, such as {@code counter: add d, remove a}. */
-    public static String describe(Move move) {
-        Stream<String> members = Stream.concat(
-                move.coming().keySet().stream().map(node -> "add " + node),
-                move.leaving().stream().map(node -> "remove " + node));
-        return move.group() + ": "
-                + Stream.concat(members, move.leader().stream().map(node -> "transfer leadership to " + node))
-                        .collect(Collectors.joining(", "));
     }
 
     /**

@@ -10,7 +10,7 @@ final class BalanceTable {
 
     static List<String> of(BalancePlan plan) {
         List<String> lines = new ArrayList<>();
-        plan.moves().forEach(move -> lines.add(BalanceCommand.describe(move)));
+        plan.moves().forEach(move -> lines.add(move.describe()));
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "REPLICAS", "THEN", "LEADS", "THEN"));
         plan.shares()

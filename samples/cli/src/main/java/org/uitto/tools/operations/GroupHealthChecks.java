@@ -1,10 +1,14 @@
 package org.uitto.tools.operations;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.uitto.balance.NodesStatus;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -15,6 +19,8 @@ import org.uitto.tools.operations.ClusterView.Replica;
 
 /** Checks of whole groups, which no single replica can make. */
 record GroupHealthChecks(ClusterView view) {
+    private static final int MAX_NAMED = 20;
+
     /**
      * Returns an error for each name that two groups have. Two leaders of one group, as during a failover, name a common storage in their
      * configurations; leaders of different groups never do. This also finds groups that do not reach each other.
@@ -67,6 +73,24 @@ record GroupHealthChecks(ClusterView view) {
         }
         return Optional.of("This removes a majority of the voters " + current.voters() + ". " + group + " would have "
                 + tolerance(after) + ". To confirm, run it again with --yes.");
+    }
+
+    /** Returns a warning for each zone that groups cannot lose, and one if automatic balancing is paused or stopped. */
+    List<String> placementWarnings(NodesStatus nodes) {
+        Map<String, List<GroupId>> byZone = new TreeMap<>();
+        view.groups()
+                .forEach(group -> nodes.criticalZone(voters(group))
+                        .ifPresent(zone -> byZone.computeIfAbsent(zone, added -> new ArrayList<>())
+                                .add(group)));
+        List<String> warnings = new ArrayList<>();
+        byZone.forEach((zone, groups) -> warnings.add("Warning: if zone " + zone + " fails, "
+                + groups.stream().limit(MAX_NAMED).toList()
+                + (groups.size() > MAX_NAMED ? " and " + (groups.size() - MAX_NAMED) + " more" : "")
+                + " lose their majority. Run \"balance\" with nodes in at least three zones."));
+        if (nodes.state() == NodesStatus.State.PAUSED || nodes.state() == NodesStatus.State.STOPPED) {
+            warnings.add("Warning: " + NodesCommand.describe(nodes));
+        }
+        return warnings;
     }
 
     private Set<NodeId> voters(GroupId group) {

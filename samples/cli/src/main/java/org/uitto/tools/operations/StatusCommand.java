@@ -110,6 +110,13 @@ public final class StatusCommand implements Callable<Integer> {
         new GroupHealthChecks(view)
                 .missingVoters(raft.operations().expectedVoters())
                 .ifPresent(warnings::add);
+        raft.operations()
+                .nodes()
+                .status(view.replies().keySet(), cluster.timeout())
+                .toCompletableFuture()
+                .join()
+                .map(new GroupHealthChecks(view)::placementWarnings)
+                .ifPresent(warnings::addAll);
         Set<Object> now = withoutTimes(view);
         now.addAll(problems);
         now.addAll(warnings);

@@ -23,7 +23,6 @@ import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
-import org.uitto.tools.operations.BalanceCommand;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 
@@ -170,7 +169,7 @@ final class BankRun implements Preset {
             throws InterruptedException, ExecutionException, TimeoutException {
         MoveOutcome outcome = Run.join(balancing.carryOut(move, TIMEOUT));
         if (outcome.result() == MoveOutcome.Result.DONE) {
-            results.moved(BalanceCommand.describe(move));
+            results.moved(move.describe());
         } else {
             results.note(move.group() + ": " + outcome.reason());
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());

@@ -67,7 +67,7 @@ final class ScaleOptions {
                 Node added: balanced after %s
                 Node lost: its %,d groups have new leaders after %.1f s
                 Node lost: balanced after %s
-                Non-member with all nodes in uitto.members: sends %,d hellos/s, and %,d groups are not quiescent""",
+                Non-member with all nodes in uitto.members: sends %,d hellos/s at first, and %,d groups are not quiescent""",
                 nodes,
                 groups,
                 report.idleMessages(),

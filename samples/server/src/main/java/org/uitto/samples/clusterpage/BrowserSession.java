@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.balance.ClusterNodes;
+import org.uitto.balance.NodesStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.clusterpage.GroupHistory.ElectionEvent;
 import org.uitto.samples.clusterpage.GroupHistory.Sample;
@@ -24,6 +26,8 @@ final class BrowserSession {
     private final String connections;
     private final ProtocolTraffic traffic;
     private final Runnable removeTap;
+    private final ClusterNodes nodes;
+    private @Nullable NodesStatus sentNodes;
     private boolean started;
     private long sentAtNanos;
     private List<ReplicaStatus> sentSummaries = List.of();
@@ -41,6 +45,7 @@ final class BrowserSession {
         this.record = record;
         this.connections = raft.operations().connections().toString();
         this.group = group;
+        this.nodes = raft.operations().nodes();
         this.traffic = new ProtocolTraffic(group);
         this.removeTap = raft.operations().tap(traffic);
     }
@@ -57,6 +62,7 @@ final class BrowserSession {
         }
         if (isDue) {
             putSummaries(update);
+            putNodes(update);
             putSamples(update);
         }
         if (update.isEmpty() && !isDue) {
@@ -79,6 +85,13 @@ final class BrowserSession {
             sentStatus = status;
             PageJson.putStatus(update.putObject("status"), status);
         }
+    }
+
+    private void putNodes(ObjectNode update) {
+        nodes.localStatus().filter(status -> !status.equals(sentNodes)).ifPresent(status -> {
+            sentNodes = status;
+            PageJson.putPlacement(update.putObject("placement"), status);
+        });
     }
 
     private void putEvents(ObjectNode update) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
 import org.uitto.RoleChanged;
+import org.uitto.balance.NodesStatus;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
@@ -54,6 +55,24 @@ final class PageJson {
                 .put("trouble", group.trouble().map(PageJson::truncate).orElse(null));
         ArrayNode peers = json.putArray("peers");
         group.peers().forEach(peer -> putPeer(peers.addObject(), peer));
+    }
+
+    /** Writes the nodes of the cluster, and the decisions of automatic balancing. */
+    static void putPlacement(ObjectNode json, NodesStatus status) {
+        json.put("state", jsonName(status.state()))
+                .put("reason", status.reason())
+                .put("coordinator", status.coordinator().value());
+        ArrayNode nodes = json.putArray("nodes");
+        status.nodes()
+                .forEach(node -> nodes.addObject()
+                        .put("id", node.id().value())
+                        .put("address", node.address())
+                        .put("zone", node.zone().orElse(null))
+                        .put("responsive", node.isResponsive()));
+        ArrayNode decisions = json.putArray("decisions");
+        status.decisions()
+                .forEach(decision ->
+                        decisions.addObject().put("at", decision.atMillis()).put("text", decision.text()));
     }
 
     private static void putPeer(ObjectNode json, PeerStatus peer) {

@@ -1,4 +1,4 @@
-package org.uitto.balance;
+package org.uitto.balance.internal;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

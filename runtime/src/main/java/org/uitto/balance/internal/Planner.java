@@ -1,4 +1,4 @@
-package org.uitto.balance;
+package org.uitto.balance.internal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -18,12 +19,13 @@ import org.uitto.log.NodeId;
 /**
  * Assigns the replicas of all groups to nodes so that the nodes' replica counts differ by at most one, copying as few
  * replicas as possible. Ties are broken by name, so the result is deterministic and a balanced cluster is left
- * unchanged. Single use.
+ * unchanged. Spreading a group over zones takes precedence over equal counts. Single use.
  */
-final class Planner {
+public final class Planner {
     private final SortedMap<GroupId, GroupPlacement> current;
     private final Set<NodeId> staying;
-    private final int replicas;
+    private final ToIntFunction<GroupId> sizes;
+    private final Map<NodeId, String> zones;
     private final Map<GroupId, SortedSet<NodeId>> voters = new TreeMap<>();
     private final Map<NodeId, Integer> loads = new TreeMap<>();
 
@@ -31,16 +33,43 @@ final class Planner {
      * Creates a planner.
      *
      * @param staying the nodes that share the groups; all other nodes are drained
-     * @param replicas the replication factor
+     * @param sizes the replication factor of each group
+     * @param zones the zone of each node that has one
      */
-    Planner(SortedMap<GroupId, GroupPlacement> current, Set<NodeId> staying, int replicas) {
+    public Planner(
+            SortedMap<GroupId, GroupPlacement> current,
+            Set<NodeId> staying,
+            ToIntFunction<GroupId> sizes,
+            Map<NodeId, String> zones) {
         this.current = current;
         this.staying = new TreeSet<>(staying);
-        this.replicas = replicas;
+        this.sizes = sizes;
+        this.zones = zones;
+    }
+
+    /** Returns the number of replicas that a group keeps. Rounds down to an odd number, because an even one tolerates no more failures. */
+    public static int sizeKept(int voters) {
+        return voters - (voters + 1) % 2;
     }
 
     /** Returns the planned placement of each group. */
-    SortedMap<GroupId, GroupPlacement> plan() {
+    public SortedMap<GroupId, GroupPlacement> plan() {
+        List<GroupId> movable = resize();
+        movable.forEach(this::spreadOverZones);
+        while (tryBalanceStep(movable)) {
+            // Each step reduces the imbalance.
+        }
+        return new LeaderPlanner(placements(), staying).plan();
+    }
+
+    /** Like {@link #plan}, but only replaces the replicas of the leaving nodes, and adds missing ones. */
+    public SortedMap<GroupId, GroupPlacement> planRepair() {
+        resize();
+        return placements();
+    }
+
+    /** Gives each group its number of replicas on staying nodes, and returns the groups that can be moved. */
+    private List<GroupId> resize() {
         staying.forEach(node -> loads.put(node, 0));
         current.forEach((group, placement) -> {
             voters.put(group, new TreeSet<>());
@@ -51,13 +80,51 @@ final class Planner {
         movable.forEach(this::removeSurplusReplicas);
         movable.forEach(this::addMissingReplicas);
         movable.removeIf(this::revertIfNoQuorum);
-        while (tryBalanceStep(movable)) {
-            // Each step reduces the imbalance.
-        }
+        return movable;
+    }
+
+    private SortedMap<GroupId, GroupPlacement> placements() {
         SortedMap<GroupId, GroupPlacement> placements = new TreeMap<>();
         current.forEach((group, placement) ->
                 placements.put(group, new GroupPlacement(votersOf(group), placement.leader(), placement.hosts())));
-        return new LeaderPlanner(placements, staying).plan();
+        return placements;
+    }
+
+    /** Returns by how many voters the zone of {@code node} exceeds what the group can lose, if {@code node} is among {@code nodes}. */
+    private int excess(GroupId group, Set<NodeId> nodes, NodeId node) {
+        String zone = zones.get(node);
+        if (zone == null) {
+            return 0;
+        }
+        long count = 1
+                + nodes.stream()
+                        .filter(other -> !other.equals(node) && zone.equals(zones.get(other)))
+                        .count();
+        return (int) Math.max(0, count - Math.max(1, (sizes.applyAsInt(group) - 1) / 2));
+    }
+
+    /** Returns a positive number if moving a replica improves the spread over zones, and a negative one if it worsens it. */
+    private int zoneGain(GroupId group, NodeId from, NodeId to) {
+        Set<NodeId> others = new TreeSet<>(votersOf(group));
+        others.remove(from);
+        return excess(group, others, from) - excess(group, others, to);
+    }
+
+    private void spreadOverZones(GroupId group) {
+        List<NodeId> mostLoaded = new ArrayList<>(votersOf(group));
+        mostLoaded.sort(Comparator.comparing(node -> -load(node)));
+        for (NodeId from : mostLoaded) {
+            if (excess(group, votersOf(group), from) > 0) {
+                eligible(group).stream()
+                        .filter(to -> !votersOf(group).contains(to) && zoneGain(group, from, to) > 0)
+                        .min(Comparator.<NodeId>comparingInt(to -> -zoneGain(group, from, to))
+                                .thenComparing(this::load))
+                        .ifPresent(to -> {
+                            unassign(group, from);
+                            assign(group, to);
+                        });
+            }
+        }
     }
 
     private GroupPlacement placementOf(GroupId group) {
@@ -99,8 +166,10 @@ final class Planner {
     private void removeSurplusReplicas(GroupId group) {
         GroupPlacement placement = placementOf(group);
         int eligible = eligible(group).size();
+        int replicas = sizes.applyAsInt(group);
         Comparator<NodeId> order = Comparator.<NodeId, Boolean>comparing(staying::contains)
                 .thenComparing(node -> placement.hosts().contains(node))
+                .thenComparing(node -> -excess(group, votersOf(group), node))
                 .thenComparing(node -> -load(node))
                 .thenComparing(placement::isLedBy)
                 .thenComparing(Comparator.reverseOrder());
@@ -117,11 +186,12 @@ final class Planner {
     private void addMissingReplicas(GroupId group) {
         Comparator<NodeId> order = Comparator.<NodeId, Boolean>comparing(
                         node -> !placementOf(group).voters().contains(node))
+                .thenComparing(node -> excess(group, votersOf(group), node))
                 .thenComparing(this::load)
                 .thenComparing(Comparator.naturalOrder());
         List<NodeId> others = new ArrayList<>(eligible(group));
         others.removeAll(votersOf(group));
-        while (votersOf(group).size() < replicas && !others.isEmpty()) {
+        while (votersOf(group).size() < sizes.applyAsInt(group) && !others.isEmpty()) {
             NodeId next = others.stream().min(order).orElseThrow();
             assign(group, next);
             others.remove(next);
@@ -169,7 +239,8 @@ final class Planner {
         return movable.stream()
                 .filter(group -> votersOf(group).contains(from)
                         && !votersOf(group).contains(to)
-                        && placementOf(group).hosts().contains(to))
+                        && placementOf(group).hosts().contains(to)
+                        && (zones.isEmpty() || zoneGain(group, from, to) >= 0))
                 .min(Comparator.<GroupId, Boolean>comparing(group -> placementOf(group)
                                 .voters()
                                 .contains(from)) // Prefer a replica that is only planned so far,

@@ -1,4 +1,4 @@
-package org.uitto.balance;
+package org.uitto.balance.internal;
 
 import java.util.Collections;
 import java.util.Optional;
@@ -14,13 +14,13 @@ import org.uitto.log.NodeId;
  * @param leader the leader; empty if none is known, in which case the group is not moved
  * @param hosts the responding nodes that run the group's actor, members or not; only these can get a replica or lead
  */
-record GroupPlacement(SortedSet<NodeId> voters, Optional<NodeId> leader, Set<NodeId> hosts) {
-    GroupPlacement {
+public record GroupPlacement(SortedSet<NodeId> voters, Optional<NodeId> leader, Set<NodeId> hosts) {
+    public GroupPlacement {
         voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
         hosts = Set.copyOf(hosts);
     }
 
-    boolean isLedBy(NodeId node) {
+    public boolean isLedBy(NodeId node) {
         return leader.filter(node::equals).isPresent();
     }
 }

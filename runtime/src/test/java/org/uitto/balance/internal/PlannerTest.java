@@ -1,4 +1,4 @@
-package org.uitto.balance;
+package org.uitto.balance.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
@@ -37,7 +38,7 @@ class PlannerTest {
     private record Scenario(
             SortedMap<GroupId, GroupPlacement> places, Set<NodeId> staying, Set<NodeId> silent, int replicas) {
         SortedMap<GroupId, GroupPlacement> planned() {
-            return new Planner(places, staying, replicas).plan();
+            return new Planner(places, staying, any -> replicas, Map.of()).plan();
         }
 
         Scenario as(SortedMap<GroupId, GroupPlacement> planned) {
@@ -137,13 +138,14 @@ class PlannerTest {
         for (int seed = 0; seed < CLUSTERS; seed++) {
             Scenario scenario = randomScenario(seed, 0);
             SortedMap<GroupId, GroupPlacement> before =
-                    new Planner(scenario.places(), scenario.staying(), scenario.replicas()).plan();
+                    new Planner(scenario.places(), scenario.staying(), any -> scenario.replicas(), Map.of()).plan();
             Set<NodeId> more = new TreeSet<>(nodes(12));
             SortedMap<GroupId, GroupPlacement> reachable = new TreeMap<>();
             before.forEach(
                     (group, place) -> reachable.put(group, new GroupPlacement(place.voters(), place.leader(), more)));
 
-            SortedMap<GroupId, GroupPlacement> after = new Planner(reachable, more, scenario.replicas()).plan();
+            SortedMap<GroupId, GroupPlacement> after =
+                    new Planner(reachable, more, any -> scenario.replicas(), Map.of()).plan();
 
             int copies = 0;
             int lacking = 0;
@@ -185,7 +187,7 @@ class PlannerTest {
         SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
         places.put(group, lost);
 
-        assertEquals(places, new Planner(places, nodes(5), 3).plan());
+        assertEquals(places, new Planner(places, nodes(5), any -> 3, Map.of()).plan());
     }
 
     @Test
@@ -197,7 +199,7 @@ class PlannerTest {
         Set<NodeId> staying = nodes(4);
         staying.remove(abc[2]);
 
-        SortedMap<GroupId, GroupPlacement> planned = new Planner(places, staying, 3).plan();
+        SortedMap<GroupId, GroupPlacement> planned = new Planner(places, staying, any -> 3, Map.of()).plan();
 
         assertEquals(
                 new TreeSet<>(Arrays.asList(abc)),

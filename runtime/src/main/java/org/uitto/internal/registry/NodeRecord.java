@@ -1,0 +1,28 @@
+package org.uitto.internal.registry;
+
+import java.util.Optional;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.log.NodeId;
+
+/**
+ * The registry's entry for one node.
+ *
+ * @param isListed whether it is in {@code uitto.members}
+ * @param isForgotten whether it has left the cluster; the entry then stays, to supersede the older ones
+ * @param version orders the entries of this node; 0 if it is only named in a setting or in the configuration of a group
+ */
+public record NodeRecord(
+        NodeId id, String address, Optional<String> zone, boolean isListed, boolean isForgotten, long version) {
+    public NodeRecord {
+        AdminClient.parseAddress(address);
+    }
+
+    /** Returns an entry that supersedes this one. */
+    public NodeRecord next(boolean forgotten) {
+        return new NodeRecord(id, address, zone, isListed, forgotten, version + 1);
+    }
+
+    NodeRecord withVersion(long other) {
+        return new NodeRecord(id, address, zone, isListed, isForgotten, other);
+    }
+}

@@ -1,0 +1,86 @@
+package org.uitto.internal.registry;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.uitto.balance.NodesStatus.Decision;
+import org.uitto.log.NodeId;
+
+/**
+ * The state that all nodes share. {@link #merge} is commutative, associative and idempotent, so nodes converge without a leader.
+ *
+ * @param pauseVersion odd while automatic balancing is paused
+ */
+public record Registry(
+        SortedMap<NodeId, NodeRecord> nodes, InitialMembers initial, long pauseVersion, List<Decision> decisions)
+        implements RegistryMessage {
+    public static final Registry EMPTY = new Registry(new TreeMap<>(), new InitialMembers(0, List.of()), 0, List.of());
+    private static final int MAX_DECISIONS = 20;
+
+    /** The nodes that bootstrap new groups; empty while those in {@code uitto.members} do. */
+    public record InitialMembers(long version, List<NodeId> nodes) {}
+
+    public static Registry of(NodeRecord node) {
+        return new Registry(new TreeMap<>(Map.of(node.id(), node)), EMPTY.initial, 0, List.of());
+    }
+
+    public Registry merge(Registry other) {
+        SortedMap<NodeId, NodeRecord> merged = new TreeMap<>(nodes);
+        other.nodes
+                .values()
+                .forEach(node -> merged.merge(node.id(), node, (one, two) -> later(one, two, NodeRecord::version)));
+        List<Decision> all = Stream.concat(decisions.stream(), other.decisions.stream())
+                .distinct()
+                .sorted(Comparator.comparingLong(Decision::atMillis).thenComparing(Decision::text))
+                .toList();
+        return new Registry(
+                merged,
+                later(initial, other.initial, InitialMembers::version),
+                Math.max(pauseVersion, other.pauseVersion),
+                all.subList(Math.max(0, all.size() - MAX_DECISIONS), all.size()));
+    }
+
+    private static <T> T later(T one, T other, ToLongFunction<T> version) {
+        return one.equals(other)
+                ? one
+                : Collections.max(
+                        List.of(one, other), Comparator.comparingLong(version).thenComparing(Object::toString));
+    }
+
+    /** Returns the nodes that have not been forgotten. */
+    public Stream<NodeRecord> current() {
+        return nodes.values().stream().filter(node -> !node.isForgotten());
+    }
+
+    public boolean isPaused() {
+        return pauseVersion % 2 == 1;
+    }
+
+    /** Uses the time of day, so that it also supersedes an earlier request that this registry has missed. */
+    Registry withPaused(boolean isPaused, long nowMillis) {
+        return new Registry(
+                nodes, initial, 2 * Math.max(pauseVersion / 2 + 1, nowMillis) + (isPaused ? 1 : 0), decisions);
+    }
+
+    public Registry withInitialMembers(Collection<NodeId> members) {
+        return new Registry(
+                nodes, new InitialMembers(initial.version() + 1, List.copyOf(members)), pauseVersion, decisions);
+    }
+
+    /** Adds a decision after all others, even if the clock of their node was ahead. */
+    public Registry withDecision(long nowMillis, String text) {
+        long atMillis =
+                decisions.stream().mapToLong(earlier -> earlier.atMillis() + 1).reduce(nowMillis, Math::max);
+        return merge(new Registry(EMPTY.nodes, initial, 0, List.of(new Decision(atMillis, text))));
+    }
+
+    Registry withoutDecisions() {
+        return new Registry(nodes, initial, pauseVersion, List.of());
+    }
+}

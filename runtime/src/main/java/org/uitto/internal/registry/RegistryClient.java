@@ -1,0 +1,216 @@
+package org.uitto.internal.registry;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.uitto.balance.ClusterNodes;
+import org.uitto.balance.NodesStatus;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.registry.RegistryMessage.GetReplicas;
+import org.uitto.internal.registry.RegistryMessage.NodeReport;
+import org.uitto.internal.registry.RegistryMessage.Ping;
+import org.uitto.internal.registry.RegistryMessage.Replicas;
+import org.uitto.internal.registry.RegistryMessage.Update;
+import org.uitto.internal.registry.RegistryMessage.Updated;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.tls.internal.operator.OperatorRefusedException;
+
+/** Sends {@link RegistryMessage}s, and only to nodes that use protocol version 4. Thread-safe. */
+public final class RegistryClient implements ClusterNodes {
+    /** The timeout of the requests that nodes and clients send by themselves. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final AdminClient admin;
+    private final UittoSettings settings;
+    private final NodeRegistry registry;
+    private final LongSupplier clockMillis;
+
+    /** The addresses whose latest ping got a reply. */
+    private final Set<String> replying = new ConcurrentSkipListSet<>();
+
+    public RegistryClient(AdminClient admin, UittoSettings settings, NodeRegistry registry, LongSupplier clockMillis) {
+        this.admin = admin;
+        this.settings = settings;
+        this.registry = registry;
+        this.clockMillis = clockMillis;
+    }
+
+    private String path(String address) {
+        return AdminClient.parseAddress(address).address(settings.members().systemName()) + "/system/"
+                + RegistryMessage.ACTOR;
+    }
+
+    /** Returns the report of a node; empty if it replies, but does not use version 4. */
+    public CompletionStage<Optional<NodeReport>> ping(String address, long fingerprint, Duration timeout) {
+        CompletionStage<Boolean> isSupported = replying.contains(address)
+                ? completedFuture(true)
+                : admin.version(address, timeout).thenApply(version -> version.orElse(0) >= ProtocolVersion.FOURTH);
+        return isSupported
+                .thenCompose(supported -> supported
+                        ? admin.ask(path(address), NodeReport.class, replyTo -> new Ping(fingerprint, replyTo), timeout)
+                                .thenApply(Optional::of)
+                        : completedFuture(Optional.<NodeReport>empty()))
+                .whenComplete((report, failure) -> {
+                    if (failure == null && report.isPresent()) {
+                        replying.add(address);
+                    } else {
+                        replying.remove(address);
+                    }
+                });
+    }
+
+    /** Merges {@code change} into the registry of a node that has replied to a ping. Returns the reason if that failed. */
+    public CompletionStage<Optional<String>> update(String address, Registry change, Duration timeout) {
+        return admin.askAsOperator(path(address), Updated.class, replyTo -> new Update(change, replyTo), timeout)
+                .handle((reply, failure) -> failure == null
+                        ? reply.refusal()
+                        : OperatorRefusedException.reasonIn(failure)
+                                .or(() -> Optional.of("The node at " + address
+                                        + " did not confirm the change, which may still take effect. Try again")));
+    }
+
+    /** Returns the replicas after the group {@code after} of a node that has replied to a ping. */
+    public CompletionStage<List<ReplicaSummary>> replicas(String address, Optional<GroupId> after) {
+        return admin.ask(path(address), Replicas.class, replyTo -> new GetReplicas(after, replyTo), TIMEOUT)
+                .thenCompose(reply -> {
+                    List<ReplicaSummary> page = reply.page();
+                    return reply.hasMore()
+                            ? replicas(
+                                            address,
+                                            Optional.of(
+                                                    page.get(page.size() - 1).group()))
+                                    .thenApply(rest -> Stream.concat(page.stream(), rest.stream())
+                                            .toList())
+                            : completedFuture(page);
+                });
+    }
+
+    /** Updates a client's registry from one node or, if that does not reply, from all. */
+    public void refresh() {
+        reports(replying.stream().limit(1).toList(), TIMEOUT)
+                .thenCompose(found -> found.isEmpty() ? reports(allAddresses(), TIMEOUT) : completedFuture(found))
+                .thenAccept(found -> registry.merge(merged(found)));
+    }
+
+    private List<String> allAddresses() {
+        return Stream.concat(settings.contacts().stream(), registry.contacts().stream())
+                .distinct()
+                .toList();
+    }
+
+    private CompletionStage<Map<String, NodeReport>> reports(Collection<String> addresses, Duration timeout) {
+        Map<String, NodeReport> reports = new ConcurrentSkipListMap<>();
+        return CompletableFuture.allOf(addresses.stream()
+                        .filter(any -> settings.repair().monitorsNodes())
+                        .map(address -> ping(address, 0, timeout)
+                                .thenAccept(reply -> reply.ifPresent(report -> reports.put(address, report)))
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .handle((done, timeouts) -> reports);
+    }
+
+    private static Registry merged(Map<String, NodeReport> reports) {
+        return reports.values().stream()
+                .flatMap(report -> report.registry().stream())
+                .reduce(Registry.EMPTY, Registry::merge);
+    }
+
+    private static Optional<NodesStatus> statusOf(Map<String, NodeReport> reports) {
+        List<NodeId> responsive = reports.values().stream()
+                .flatMap(report -> report.responsive().stream())
+                .distinct()
+                .toList();
+        return reports.values().stream()
+                .min(NodeReport.PRECEDENCE)
+                .map(report -> report.status(merged(reports), responsive));
+    }
+
+    @Override
+    public CompletionStage<Optional<NodesStatus>> status(Duration timeout) {
+        return status(registry.contacts(), timeout);
+    }
+
+    @Override
+    public CompletionStage<Optional<NodesStatus>> status(Collection<String> contacts, Duration timeout) {
+        return reports(contacts, timeout).thenApply(RegistryClient::statusOf);
+    }
+
+    @Override
+    public Optional<NodesStatus> localStatus() {
+        return registry.status();
+    }
+
+    @Override
+    public CompletionStage<Done> pause(Duration timeout) {
+        return change(
+                "Paused by an operator.", (known, up) -> known.withPaused(true, clockMillis.getAsLong()), timeout);
+    }
+
+    @Override
+    public CompletionStage<Done> resume(Duration timeout) {
+        return change(
+                "Resumed by an operator.", (known, up) -> known.withPaused(false, clockMillis.getAsLong()), timeout);
+    }
+
+    @Override
+    public CompletionStage<Done> forget(NodeId node, Duration timeout) {
+        return change(
+                "Node " + node + " was forgotten by an operator.",
+                (known, up) -> {
+                    NodeRecord record = known.nodes().get(node);
+                    if (record == null) {
+                        throw new IllegalStateException("The cluster has no node " + node + ". Its nodes are "
+                                + known.current().map(NodeRecord::id).toList() + ".");
+                    } else if (up.containsKey(node)) {
+                        throw new IllegalStateException("Node " + node + " is responsive. Drain and stop it first.");
+                    }
+                    return known.merge(Registry.of(record.next(true)));
+                },
+                timeout);
+    }
+
+    /** Sends a change to all responsive nodes, so that it has reached the coordinator when the call completes. */
+    private CompletionStage<Done> change(
+            String text, BiFunction<Registry, Map<NodeId, String>, Registry> change, Duration timeout) {
+        return reports(registry.contacts(), timeout)
+                .thenCompose(reports -> {
+                    Map<NodeId, String> up = statusOf(reports)
+                            .orElseThrow(
+                                    () -> new IllegalStateException(
+                                            "No node replied that uses protocol version 4. Check the contact points, or run \"upgrade\"."))
+                            .nodes()
+                            .stream()
+                            .filter(NodesStatus.Node::isResponsive)
+                            .collect(Collectors.toMap(NodesStatus.Node::id, NodesStatus.Node::address));
+                    Registry changed = change.apply(merged(reports), up).withDecision(clockMillis.getAsLong(), text);
+                    return up.values().stream()
+                            .map(address -> update(address, changed, timeout))
+                            .reduce(
+                                    completedFuture(Optional.empty()),
+                                    (one, other) -> one.thenCombine(other, (first, second) -> first.or(() -> second)));
+                })
+                .thenApply(refusal -> {
+                    if (refusal.isPresent()) {
+                        throw new IllegalStateException(refusal.get() + ".");
+                    }
+                    return Done.getInstance();
+                });
+    }
+}

@@ -1,0 +1,314 @@
+package org.uitto.internal.repair;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.uitto.balance.Balancing;
+import org.uitto.balance.NodesStatus.State;
+import org.uitto.internal.hosting.LocalReplicaRunner;
+import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.registry.NodeRecord;
+import org.uitto.internal.registry.NodeRegistry;
+import org.uitto.internal.registry.Registry;
+import org.uitto.internal.registry.RegistryClient;
+import org.uitto.internal.registry.RegistryMessage;
+import org.uitto.internal.registry.RegistryMessage.Activity;
+import org.uitto.internal.registry.RegistryMessage.GetReplicas;
+import org.uitto.internal.registry.RegistryMessage.NodeReport;
+import org.uitto.internal.registry.RegistryMessage.NodeState;
+import org.uitto.internal.registry.RegistryMessage.Ping;
+import org.uitto.internal.registry.RegistryMessage.Replicas;
+import org.uitto.internal.registry.RegistryMessage.Update;
+import org.uitto.internal.registry.RegistryMessage.Updated;
+import org.uitto.internal.registry.ReplicaSummary;
+import org.uitto.internal.registry.ReplicaSummary.Phase;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.node.ReplicaAddress;
+import org.uitto.tls.internal.operator.OperatorAccess;
+
+/**
+ * Pings all other nodes, merges their registries, and runs the {@link Coordinator} if this node has precedence. One per node.
+ *
+ * <p>It trusts only replies from addresses that it has chosen, and updates from operators. So a client cannot announce itself as a node.
+ */
+public final class NodeMonitor extends AbstractBehavior<Object> {
+    /** Half of the smallest frame that Artery supports. */
+    private static final int PAGE_BYTES = 16 << 10;
+
+    private static final int SUMMARY_BYTES = 32;
+
+    private record Task(Runnable action) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
+
+    private final NodeEnvironment environment;
+    private final UittoSettings settings;
+    private final NodeId self;
+    private final LocalReplicaRunner hosting;
+    private final NodeRegistry registry;
+    private final RegistryClient client;
+    private final Executor actor;
+    private final FailureDetector detector;
+    private final Coordinator coordinator;
+    private final Set<String> registering = new HashSet<>();
+    private CompletableFuture<Boolean> capacityCheck = CompletableFuture.completedFuture(false);
+    private NodeState state = new NodeState(Long.MAX_VALUE, false, true, false, 0);
+
+    private NodeMonitor(
+            ActorContext<Object> context,
+            NodeEnvironment environment,
+            LocalReplicaRunner hosting,
+            RegistryClient client,
+            Balancing balancing) {
+        super(context);
+        ActorRef<Object> mailbox = context.getSelf();
+        this.environment = environment;
+        this.settings = environment.settings();
+        this.self = settings.node().orElseThrow();
+        this.hosting = hosting;
+        this.registry = environment.registry();
+        this.client = client;
+        this.actor = action -> mailbox.tell(new Task(action));
+        this.detector = new FailureDetector(settings.repair());
+        this.coordinator = new Coordinator(environment, registry, client, detector, balancing, actor);
+    }
+
+    /** Starts the monitor of a node, or the periodic refresh of a client's registry. */
+    public static void start(
+            NodeEnvironment environment, LocalReplicaRunner hosting, RegistryClient client, Balancing balancing) {
+        UittoSettings settings = environment.settings();
+        if (!settings.repair().monitorsNodes()) {
+            return;
+        }
+        Duration interval = settings.repair().interval();
+        environment.spawnService(
+                Behaviors.<Object>setup(context -> Behaviors.withTimers(timers -> {
+                    if (settings.node().isEmpty()) {
+                        timers.startTimerWithFixedDelay(
+                                Task.class, new Task(client::refresh), interval, settings.memberRefreshInterval());
+                        return Behaviors.receive(Object.class)
+                                .onMessage(Task.class, task -> run(task.action()))
+                                .build();
+                    }
+                    NodeMonitor monitor = new NodeMonitor(context, environment, hosting, client, balancing);
+                    timers.startTimerWithFixedDelay(Task.class, new Task(monitor::onRound), interval);
+                    return monitor;
+                })),
+                RegistryMessage.ACTOR);
+    }
+
+    @Override
+    public Receive<Object> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Task.class, task -> run(task.action()))
+                .onMessage(Ping.class, ping -> run(() -> ping.replyTo().tell(report(ping.fingerprint()))))
+                .onMessage(Update.class, update -> run(() -> onUpdate(update)))
+                .onMessage(
+                        GetReplicas.class,
+                        request -> run(() -> request.replyTo().tell(page(request.after()))))
+                .build();
+    }
+
+    private static Behavior<Object> run(Runnable action) {
+        action.run();
+        return Behaviors.same();
+    }
+
+    private void onRound() {
+        int version = registry.isLoaded() ? hosting.protocolVersion() : 0;
+        if (version >= ProtocolVersion.FOURTH) {
+            List<ReplicaSummary> replicas = replicas(Optional.empty()).toList();
+            updateState(replicas);
+            detector.onRound();
+            detector.onReport(report(registry.fingerprint()));
+            pingAll(replicas);
+            if (first().orElseThrow().node().equals(self)) {
+                coordinator.onRound();
+            }
+        } else if (version > 0) {
+            coordinator.report(new Activity(State.STOPPED, "It needs protocol version 4. Run \"upgrade\"."));
+        }
+        NodeReport own = report(registry.fingerprint());
+        registry.publish(own.status(registry.value(), own.responsive()));
+    }
+
+    /** A capacity check that takes longer than a round, as on a hanging disk, counts as failed. */
+    private void updateState(List<ReplicaSummary> replicas) {
+        boolean isEnabled = settings.repair().isEnabled();
+        long startedAtMillis =
+                state.startedAtMillis() == Long.MAX_VALUE ? environment.clock().millis() : state.startedAtMillis();
+        long hash = replicas.stream()
+                .mapToLong(replica -> Objects.hash(
+                        replica.group(),
+                        replica.phase().name(),
+                        replica.term(),
+                        replica.led().toString()))
+                .reduce(0, (all, one) -> 31 * all + one);
+        state = new NodeState(
+                startedAtMillis, isEnabled, registry.replicas().mayVote(), capacityCheck.getNow(false), hash);
+        if (isEnabled && capacityCheck.isDone()) {
+            capacityCheck = CompletableFuture.supplyAsync(
+                            environment::hasCapacity,
+                            environment.system().dispatchers().lookup(DispatcherSelector.blocking()))
+                    .exceptionally(failure -> false);
+        }
+    }
+
+    private Optional<NodeReport> first() {
+        return detector.reports().min(NodeReport.PRECEDENCE);
+    }
+
+    private NodeReport report(long knownFingerprint) {
+        Optional<NodeReport> other = first().filter(report -> !report.node().equals(self));
+        return new NodeReport(
+                self,
+                state,
+                Stream.concat(Stream.of(self), detector.reports().map(NodeReport::node))
+                        .distinct()
+                        .toList(),
+                other.map(NodeReport::node).orElse(self),
+                other.map(NodeReport::activity).orElse(coordinator.activity()),
+                knownFingerprint == registry.fingerprint() ? Optional.empty() : Optional.of(registry.value()));
+    }
+
+    private void pingAll(List<ReplicaSummary> replicas) {
+        Map<NodeId, String> members = new TreeMap<>();
+        replicas.stream()
+                .flatMap(replica -> replica.led().stream())
+                .forEach(led -> led.members()
+                        .forEach((node, member) -> member.contact()
+                                .flatMap(ReplicaAddress::parse)
+                                .ifPresent(address ->
+                                        members.put(node, address.contact().toString()))));
+        remember(members);
+        Set<String> addresses = new TreeSet<>(registry.contacts());
+        addresses.addAll(members.values());
+        registry.value().current().forEach(node -> addresses.add(node.address()));
+        addresses.remove(settings.self().orElseThrow().toString());
+        for (String address : addresses) {
+            boolean isTrusted =
+                    members.containsValue(address) || settings.contacts().contains(address);
+            client.ping(address, registry.fingerprint(), RegistryClient.TIMEOUT)
+                    .thenAcceptAsync(reply -> onReply(address, isTrusted, reply), actor);
+        }
+    }
+
+    /** Adds the {@code members} of the groups that this node leads and, if it leads any, the nodes in {@code uitto.members}. Some may never reply. */
+    private void remember(Map<NodeId, String> members) {
+        Map<NodeId, String> named = new TreeMap<>(members);
+        if (!members.isEmpty()) {
+            settings.members().contacts().forEach((node, contact) -> named.putIfAbsent(node, contact.toString()));
+        }
+        named.forEach((node, address) -> {
+            NodeRecord known = registry.value().nodes().get(node);
+            if (known == null) {
+                registry.merge(Registry.of(new NodeRecord(
+                        node,
+                        address,
+                        Optional.empty(),
+                        settings.members().contactOf(node).isPresent(),
+                        false,
+                        0)));
+            } else if (known.isForgotten() && members.containsKey(node)) {
+                registry.merge(Registry.of(known.next(false)));
+            }
+        });
+    }
+
+    /** Ignores an unknown node at a remembered address, which may have passed to another cluster. */
+    private void onReply(String address, boolean isTrusted, Optional<NodeReport> reply) {
+        List<NodeId> expected = registry.value()
+                .current()
+                .filter(node -> node.address().equals(address))
+                .map(NodeRecord::id)
+                .toList();
+        if (reply.isEmpty()) {
+            expected.forEach(detector::onSignOfLife);
+        }
+        reply.filter(report -> !report.node().equals(self) && (isTrusted || expected.contains(report.node())))
+                .ifPresent(report -> {
+                    detector.onReport(report);
+                    report.registry().ifPresent(theirs -> {
+                        registry.merge(theirs);
+                        registerAt(address, theirs);
+                    });
+                });
+    }
+
+    /** A node without an operator's certificate does not try. The others learn of it when an operator adds it to a group. */
+    private void registerAt(String address, Registry theirs) {
+        NodeRecord own = Objects.requireNonNull(registry.value().nodes().get(self));
+        boolean isAuthorized =
+                state.isEnabled() || !OperatorAccess.get(environment.system()).isRequired();
+        if (isAuthorized && !own.equals(theirs.nodes().get(self)) && registering.add(address)) {
+            client.update(address, Registry.of(own), RegistryClient.TIMEOUT)
+                    .thenAcceptAsync(
+                            refusal -> {
+                                registering.remove(address);
+                                refusal.filter(any -> state.isEnabled())
+                                        .ifPresent(reason -> environment
+                                                .log()
+                                                .info(
+                                                        "Node {} has not registered at {} yet: {}",
+                                                        self,
+                                                        address,
+                                                        reason));
+                            },
+                            actor);
+        }
+    }
+
+    private void onUpdate(Update update) {
+        Optional<String> refusal = OperatorAccess.get(environment.system()).refusal(update);
+        if (refusal.isEmpty()) {
+            registry.merge(update.change());
+            update.change().decisions().stream()
+                    .reduce((earlier, later) -> later)
+                    .ifPresent(decision -> environment.log().info("Placement decision: {}", decision.text()));
+        }
+        update.replyTo().tell(new Updated(refusal));
+    }
+
+    private Stream<ReplicaSummary> replicas(Optional<GroupId> after) {
+        Set<GroupId> listed = hosting.listed().keySet();
+        return after.map(last -> hosting.running().tailMap(last)).orElse(hosting.running()).keySet().stream()
+                .filter(group -> !after.equals(Optional.of(group)))
+                .map(group -> listed.contains(group)
+                        ? registry.replicas().summaryOf(group)
+                        : ReplicaSummary.of(group, Phase.SPLITTING));
+    }
+
+    private Replicas page(Optional<GroupId> after) {
+        List<ReplicaSummary> page = new ArrayList<>();
+        Iterator<ReplicaSummary> rest = replicas(after).iterator();
+        for (int bytes = 0; bytes < PAGE_BYTES && rest.hasNext(); ) {
+            ReplicaSummary next = rest.next();
+            page.add(next);
+            bytes += SUMMARY_BYTES
+                    + next.group().value().length()
+                    + next.led().map(led -> led.toBytes().length).orElse(0);
+        }
+        return new Replicas(page, rest.hasNext());
+    }
+}

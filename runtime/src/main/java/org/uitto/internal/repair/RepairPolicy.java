@@ -1,0 +1,215 @@
+package org.uitto.internal.repair;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.uitto.balance.BalancePlan.Move;
+import org.uitto.balance.NodesStatus.State;
+import org.uitto.balance.internal.GroupPlacement;
+import org.uitto.balance.internal.Planner;
+import org.uitto.internal.registry.RegistryMessage.Activity;
+import org.uitto.internal.repair.NodeHealth.Level;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+
+/**
+ * Decides what to move, from one survey of the cluster. Pure.
+ *
+ * @param minReplicas the number of voters to which smaller groups grow
+ */
+record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minReplicas, Duration repairAfter) {
+    /** More than one, so that a single change that cannot complete does not prevent a repair. */
+    private static final int MAX_CHANGES = 2;
+
+    private static final int MAX_NAMED = 5;
+
+    record Step(Move move, String reason) {}
+
+    record Plan(Activity activity, List<Step> steps) {
+        static Plan none(State state, String reason) {
+            return new Plan(new Activity(state, reason), List.of());
+        }
+    }
+
+    Plan plan() {
+        List<GroupId> leaderless = groupsThat(GroupSurvey::hasLostItsLeader);
+        Set<NodeId> voters =
+                groups.stream().flatMap(group -> group.voters().stream()).collect(Collectors.toSet());
+        Set<NodeId> silent = nodesThat(node ->
+                !node.isResponsive() && (voters.contains(node.id()) || (node.mayVote() && !leaderless.isEmpty())));
+        List<GroupId> changing =
+                groupsThat(group -> group.isChanging() && Collections.disjoint(group.voters(), silent));
+        if (silent.size() > 1) {
+            return Plan.none(State.STOPPED, severalSilent(silent));
+        } else if (changing.size() >= MAX_CHANGES) {
+            return Plan.none(
+                    State.WAITING,
+                    "The membership changes of " + named(changing) + " have not completed. See \"members list\".");
+        } else if (!silent.isEmpty()) {
+            return repair(silent.iterator().next(), leaderless);
+        }
+        Set<NodeId> starting = nodesThat(node -> node.level() == Level.UP && voters.contains(node.id()));
+        List<GroupId> busy = groupsThat(group -> group.isChanging() || group.isSplitting || group.hasLostItsLeader());
+        if (!starting.isEmpty()) {
+            return Plan.none(State.WAITING, "Nodes " + named(starting) + " have only just started or returned.");
+        }
+        return busy.isEmpty()
+                ? balance()
+                : Plan.none(
+                        State.WAITING,
+                        "An election, a membership change or a split of " + named(busy) + " is in progress.");
+    }
+
+    static String severalSilent(Collection<NodeId> silent) {
+        return "Nodes " + named(silent)
+                + " are silent, which may be a network partition. Start them or, if they are gone, run \"balance --without\".";
+    }
+
+    private Plan repair(NodeId silent, List<GroupId> leaderless) {
+        String cause = "node " + silent + " has been silent for " + repairAfter.toSeconds() + " s";
+        if (!nodesThat(node -> node.level() == Level.LOST).contains(silent)) {
+            return Plan.none(State.WAITING, "Nothing is moved until " + cause + ", or returns.");
+        }
+        Predicate<GroupSurvey> isAffected = group -> group.voters().contains(silent);
+        List<Step> steps = steps(planner(isAffected, Set.of(silent)).planRepair(), move -> cause);
+        if (!steps.isEmpty()) {
+            return new Plan(new Activity(State.MOVING, "Rebuilding the replicas of node " + silent + "."), steps);
+        }
+        List<GroupId> affected = groupsThat(isAffected);
+        return Plan.none(
+                State.STOPPED,
+                affected.isEmpty()
+                        ? "Node " + silent + " is lost, and " + named(leaderless)
+                                + " have no leader. Start it or, if a majority is gone, see \"recover\"."
+                        : "No node can take the replicas of " + named(affected) + " from the lost node " + silent
+                                + ". Add a node that runs these groups, has uitto.auto-balance.enabled, and has free memory and disk space.");
+    }
+
+    private Plan balance() {
+        List<Step> steps = steps(
+                planner(group -> group.hosts.containsAll(group.voters()), Set.of())
+                        .plan(),
+                this::reasonFor);
+        return new Plan(
+                steps.isEmpty() ? new Activity(State.IDLE, "") : new Activity(State.MOVING, "Balancing the replicas."),
+                steps);
+    }
+
+    private String reasonFor(Move move) {
+        if (move.coming().size() != move.leaving().size()) {
+            return "it needs " + sizeOf(move.voters()) + " voters";
+        }
+        Map<NodeId, String> zones = zones();
+        List<String> before = move.voters().stream().map(zones::get).toList();
+        return move.leaving().stream()
+                .flatMap(node -> Stream.ofNullable(zones.get(node)))
+                .filter(zone -> 2 * Collections.frequency(before, zone) > before.size()
+                        && move.coming().keySet().stream().noneMatch(node -> zone.equals(zones.get(node))))
+                .findFirst()
+                .map(zone -> "zone " + zone + " holds its majority")
+                .orElse("nodes " + move.coming().keySet() + " have less than their share");
+    }
+
+    private int sizeOf(Set<NodeId> voters) {
+        return Planner.sizeKept(Math.max(minReplicas, voters.size()));
+    }
+
+    private Planner planner(Predicate<GroupSurvey> isMovable, Set<NodeId> leaving) {
+        Set<NodeId> accepting = nodesThat(NodeHealth::acceptsReplicas);
+        Set<NodeId> staying = new TreeSet<>(accepting);
+        SortedMap<GroupId, GroupPlacement> current = new TreeMap<>();
+        for (GroupSurvey group : groups) {
+            Set<NodeId> hosts = new HashSet<>(group.hosts);
+            Set<NodeId> learners = group.configuration.learners();
+            hosts.removeIf(
+                    node -> !group.voters().contains(node) && (!accepting.contains(node) || learners.contains(node)));
+            current.put(
+                    group.id,
+                    new GroupPlacement(group.voters(), group.leader.filter(any -> isMovable.test(group)), hosts));
+            staying.addAll(group.voters());
+        }
+        staying.removeAll(leaving);
+        return new Planner(
+                current,
+                staying,
+                group -> sizeOf(Objects.requireNonNull(current.get(group)).voters()),
+                zones());
+    }
+
+    /** Transfers leadership only to a new replica. Otherwise each restart would cause moves. */
+    private List<Step> steps(Map<GroupId, GroupPlacement> planned, Function<Move, String> reason) {
+        List<Step> steps = new ArrayList<>();
+        for (GroupSurvey group : groups) {
+            GroupPlacement after = Objects.requireNonNull(planned.get(group.id));
+            if (!after.voters().equals(group.voters()) && after.voters().size() == sizeOf(group.voters())) {
+                NavigableMap<NodeId, String> coming = new TreeMap<>();
+                nodes.stream()
+                        .filter(node -> after.voters().contains(node.id())
+                                && !group.voters().contains(node.id()))
+                        .forEach(node -> coming.put(node.id(), node.record().address()));
+                SortedSet<NodeId> leaving = new TreeSet<>(group.voters());
+                leaving.removeAll(after.voters());
+                Move move = new Move(
+                        group.id.value(),
+                        group.voters(),
+                        coming,
+                        leaving,
+                        after.leader().filter(coming::containsKey));
+                steps.add(new Step(move, reason.apply(move)));
+            }
+        }
+        return steps;
+    }
+
+    /**
+     * Returns the absent nodes that no group needs. A group without a leader may be on any of them. If it has no log on a responsive node either,
+     * it is taken for new, unless several voters are silent.
+     */
+    Set<NodeId> unneededNodes() {
+        List<GroupId> unled = groupsThat(group -> group.leader.isEmpty());
+        boolean areMembersKnown = unled.size() < groups.size()
+                && groupsThat(GroupSurvey::hasLostItsLeader).isEmpty()
+                && (unled.isEmpty()
+                        || nodesThat(node -> !node.isResponsive() && node.mayVote())
+                                        .size()
+                                <= 1);
+        return nodesThat(node -> node.isAtLeast(Level.ABSENT)
+                && (areMembersKnown || (!node.mayVote() && unled.size() < groups.size()))
+                && groups.stream().noneMatch(group -> group.configuration.isMember(node.id())));
+    }
+
+    private Map<NodeId, String> zones() {
+        Map<NodeId, String> zones = new HashMap<>();
+        nodes.forEach(node -> node.record().zone().ifPresent(zone -> zones.put(node.id(), zone)));
+        return zones;
+    }
+
+    private Set<NodeId> nodesThat(Predicate<NodeHealth> filter) {
+        return nodes.stream().filter(filter).map(NodeHealth::id).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private List<GroupId> groupsThat(Predicate<GroupSurvey> filter) {
+        return groups.stream().filter(filter).map(group -> group.id).toList();
+    }
+
+    private static String named(Collection<?> all) {
+        return all.stream().limit(MAX_NAMED).toList()
+                + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
+    }
+}

@@ -1,0 +1,133 @@
+package org.uitto.internal.repair;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
+import static org.uitto.internal.repair.RepairCluster.n;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+
+/** Membership changes by an operator, with automatic balancing off and configuration files that are never edited. */
+class NodeRegistrySimulationTest {
+    private final RepairCluster cluster = RepairCluster.of(1, 6, 1);
+
+    @BeforeEach
+    void start() {
+        cluster.isEnabled = false;
+        cluster.nodes().forEach(cluster::start);
+        cluster.startLoad();
+    }
+
+    private void replace(int old, int added) {
+        MembershipChange change =
+                MembershipChange.NONE.replacing(n(old), n(added), SimulatedCluster.memberAt(n(added)));
+        assertEquals(
+                MembershipOutcome.Result.DONE,
+                cluster.join(cluster.operator().changeMembers("g0", change, Duration.ofSeconds(20)))
+                        .result());
+    }
+
+    @Test
+    void aNewGroupStartsAndIsFoundAfterAllConfiguredNodesAreGone() {
+        for (int old = 1; old <= 3; old++) {
+            replace(old, old + 3);
+        }
+        cluster.run(35);
+        cluster.nodes().subList(0, 3).forEach(cluster::kill);
+        cluster.await(() -> cluster.hasDecided("New groups start on [n4, n5, n6]"));
+        cluster.run(5);
+
+        List<NodeId> remaining = cluster.up();
+        remaining.forEach(cluster::kill);
+        GroupId added = cluster.addGroup("added", remaining);
+        remaining.forEach(cluster::start);
+
+        cluster.await(() -> cluster.configuration(added).voters().equals(Set.copyOf(remaining)));
+        cluster.verify(false);
+    }
+
+    @Tag("thorough")
+    @Test
+    void aGroupThatWaitsForAReplacedNodeStartsWithItsSuccessor() {
+        cluster.kill(n(3));
+        GroupId added = cluster.addGroup("added", List.of(n(1), n(2), n(6)));
+        cluster.run(30);
+        assertEquals(0, cluster.moveCount);
+        assertEquals(Optional.empty(), cluster.leaderOf(added));
+
+        replace(3, 6);
+
+        cluster.await(() -> cluster.configuration(added).isVoter(n(6)));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aGroupWhoseMembersAreAllSilentIsNotCreatedAgain() {
+        for (int old = 1; old <= 3; old++) {
+            replace(old, old + 3);
+        }
+        cluster.run(10);
+        cluster.nodes().forEach(cluster::kill);
+        // Only n1 remembers the other nodes.
+        List.of(n(2), n(3)).forEach(cluster::wipe);
+        cluster.nodes().subList(0, 3).forEach(cluster::start);
+        cluster.run(40);
+
+        assertEquals(Optional.empty(), cluster.leaderOf(cluster.groups.get(0)));
+        assertEquals(6, cluster.status().orElseThrow().nodes().size());
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNonMemberFallsSilentUntilItIsAddedAgain(boolean losesDisk) {
+        cluster.run(2);
+        cluster.kill(n(3));
+        replace(3, 6);
+        if (losesDisk) {
+            cluster.wipe(n(3));
+        }
+        cluster.start(n(3));
+        cluster.run(40);
+        cluster.callCount = 0;
+        cluster.run(20);
+        assertEquals(0, cluster.callCount);
+
+        replace(6, 3);
+        cluster.kill(n(1));
+        cluster.verify(false);
+    }
+
+    @Tag("thorough")
+    @Test
+    void anOperatorCanForgetOnlyASilentNode() {
+        cluster.run(10);
+        assertThrows(
+                CompletionException.class,
+                () -> cluster.join(cluster.operator().nodes().forget(n(5), TIMEOUT)));
+        assertThrows(
+                CompletionException.class,
+                () -> cluster.join(cluster.operator().nodes().forget(n(9), TIMEOUT)));
+        cluster.kill(n(5));
+        cluster.run(7);
+
+        cluster.join(cluster.operator().nodes().forget(n(5), TIMEOUT));
+
+        assertFalse(cluster.raft(n(1)).operations().contacts().contains("n5:1"));
+    }
+}

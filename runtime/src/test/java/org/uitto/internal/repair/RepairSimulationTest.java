@@ -1,0 +1,299 @@
+package org.uitto.internal.repair;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
+import static org.uitto.internal.repair.RepairCluster.n;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.uitto.Counter;
+import org.uitto.ReplicatedActor;
+import org.uitto.balance.BalanceGoal;
+import org.uitto.balance.NodesStatus;
+import org.uitto.balance.NodesStatus.State;
+import org.uitto.internal.registry.RegistryMessage;
+import org.uitto.internal.settings.RepairSettings;
+import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.testkit.NetworkConditions;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
+
+/** Automatic repair and balancing on simulated nodes, without any command of an operator unless a test says so. */
+class RepairSimulationTest {
+    @Tag("thorough")
+    @Test
+    void growsRepairsALostCoordinatorAndSurvivesTheLossOfAZone() {
+        RepairCluster cluster = RepairCluster.balanced(1, 6);
+        NodeId lost = cluster.coordinator();
+
+        cluster.kill(lost);
+        cluster.run(19);
+        assertEquals(0, cluster.moveCount);
+        cluster.awaitBalanced();
+        assertEquals(2, cluster.moveCount);
+        cluster.await(
+                () -> cluster.hasDecided("remove " + lost + ", because node " + lost + " has been silent for 20 s"));
+
+        cluster.run(5);
+        List<NodeId> zone = cluster.zoneOf(lost).equals("z2") ? List.of(n(3), n(6)) : List.of(n(2), n(5));
+        zone.forEach(cluster::kill);
+        cluster.run(40);
+        assertTrue(cluster.isIn(State.STOPPED, zone + " are silent"), cluster.status()::toString);
+        assertEquals(2, cluster.moveCount);
+        cluster.verify(false);
+    }
+
+    @Tag("thorough")
+    @Test
+    void aRollingRestartAFlappingNodeAndOneBrokenLinkMoveNothing() {
+        RepairCluster cluster = RepairCluster.balanced(2, 5);
+        for (int number : List.of(1, 2, 3, 4, 5, 1, 1, 1)) {
+            cluster.kill(n(number));
+            cluster.run(14);
+            cluster.start(n(number));
+            cluster.run(5);
+        }
+        cluster.world().network().partition(List.of(cluster.coordinator()), List.of(n(4)));
+        cluster.run(50);
+
+        assertEquals(0, cluster.moveCount);
+        cluster.verify(false);
+    }
+
+    @Tag("thorough")
+    @Test
+    void aNewNodeThatKeepsRestartingGetsNothing() {
+        RepairCluster cluster = RepairCluster.of(3, 4, 4);
+        for (int i = 0; i < 6; i++) {
+            cluster.nodes().forEach(cluster::start);
+            cluster.run(8);
+            cluster.kill(n(4));
+        }
+        assertEquals(0, cluster.moveCount);
+    }
+
+    @Tag("thorough")
+    @Test
+    void neitherSideOfAPartitionMovesAnything() {
+        RepairCluster cluster = RepairCluster.balanced(4, 6);
+        cluster.world()
+                .network()
+                .partition(cluster.nodes().subList(0, 2), cluster.nodes().subList(2, 6));
+        cluster.run(45);
+
+        for (NodeId node : cluster.nodes()) {
+            assertEquals(
+                    State.STOPPED,
+                    cluster.raft(node)
+                            .operations()
+                            .nodes()
+                            .localStatus()
+                            .orElseThrow()
+                            .state());
+        }
+        cluster.world().network().healAll();
+        cluster.awaitBalanced();
+        assertEquals(0, cluster.moveCount);
+    }
+
+    @Tag("thorough")
+    @Test
+    void stopsWithoutCapacityAndResumesAfterACrashOfTheCoordinator() {
+        RepairCluster cluster = RepairCluster.balanced(5, 5);
+        cluster.full.addAll(cluster.nodes());
+        cluster.kill(n(3));
+        cluster.await(() -> cluster.isIn(State.STOPPED, "No node can take"));
+        assertEquals(0, cluster.moveCount);
+
+        cluster.full.clear();
+        cluster.await(() -> cluster.moveCount > 0);
+        assertEquals(1, cluster.moveCount);
+        NodeId coordinator = cluster.coordinator();
+        cluster.kill(coordinator);
+        cluster.start(coordinator);
+        cluster.run(15);
+        assertEquals(0, cluster.replicasOn(n(3)), "The successor must not wait for the whole silence again");
+        cluster.awaitBalanced();
+
+        cluster.await(() -> cluster.hasDecided("n3 is forgotten"));
+        cluster.start(n(3));
+        cluster.awaitBalanced();
+        cluster.await(() -> cluster.hasDecided("holds its majority"));
+        cluster.verify(false);
+    }
+
+    @Tag("thorough")
+    @Test
+    void aPauseOutlastsARestartOfAllNodesAndPermitsADrain() {
+        RepairCluster cluster = RepairCluster.balanced(6, 4);
+        BalanceGoal drain = BalanceGoal.ALL_GROUPS.without(n(4));
+        assertTrue(cluster.join(cluster.operator().balancing().plan(drain, TIMEOUT))
+                .obstacle()
+                .orElseThrow()
+                .contains("nodes pause"));
+        cluster.join(cluster.operator().nodes().pause(TIMEOUT));
+        assertEquals(
+                Optional.empty(),
+                cluster.join(cluster.operator().balancing().plan(drain, TIMEOUT))
+                        .obstacle());
+        cluster.run(1);
+
+        cluster.nodes().forEach(cluster::kill);
+        cluster.nodes().subList(0, 3).forEach(cluster::start);
+        cluster.run(40);
+        assertTrue(cluster.isIn(State.PAUSED, ""));
+        assertEquals(0, cluster.moveCount);
+
+        cluster.join(cluster.operator().nodes().resume(TIMEOUT));
+        cluster.awaitBalanced();
+    }
+
+    @Tag("thorough")
+    @Test
+    void sendsNoNewMessageBeforeTheUpgrade() {
+        RepairCluster cluster = RepairCluster.of(7, 4, 2);
+        cluster.settings().initialVersion(ProtocolVersion.THIRD);
+        cluster.nodes().subList(0, 3).forEach(cluster::start);
+        cluster.startLoad();
+        cluster.world().network().beforeEach((from, message) -> assertFalse(message instanceof RegistryMessage));
+        cluster.start(n(4));
+        cluster.run(20);
+        assertTrue(cluster.isIn(State.STOPPED, "upgrade"));
+
+        cluster.world().network().beforeEach((from, message) -> {});
+        for (GroupId group : cluster.groups) {
+            cluster.join(cluster.operator()
+                    .changeMembers(group.value(), MembershipChange.NONE.agreeingOn(ProtocolVersion.FOURTH), TIMEOUT));
+        }
+        cluster.awaitBalanced();
+    }
+
+    @Tag("thorough")
+    @Test
+    void regainsFullReplicationAfterRandomFaults() {
+        LongStream.rangeClosed(1, 3).forEach(RepairSimulationTest::runWithFaults);
+    }
+
+    @Tag("long")
+    @Timeout(3_600)
+    @Test
+    void regainsFullReplicationInManySeeds() {
+        LongStream.range(1_000, 1_200).forEach(RepairSimulationTest::runWithFaults);
+    }
+
+    private static void runWithFaults(long seed) {
+        RepairCluster cluster = RepairCluster.of(seed, 4 + (int) (seed % 3), 3);
+        World world = cluster.world();
+        SeededRandom random = world.random("faults");
+        cluster.nodes().forEach(cluster::start);
+        cluster.startLoad();
+        world.network().conditions(NetworkConditions.drawn(random).milder());
+        for (int i = 0; i < 8; i++) {
+            // Most faults hit a move in progress, if there is one.
+            long endNanos =
+                    world.nowNanos() + Duration.ofSeconds(random.between(1, 35)).toNanos();
+            boolean hitsMove = random.chance(0.6);
+            while (world.nowNanos() < endNanos
+                    && !(hitsMove
+                            && cluster.groups.stream()
+                                    .anyMatch(group -> cluster.configuration(group)
+                                                    .members()
+                                                    .size()
+                                            > 3))) {
+                world.runFor(Duration.ofMillis(5));
+            }
+            if (random.chance(0.6) || cluster.up().size() < 3) {
+                heal(cluster);
+            }
+            NodeId any = n(1 + random.below(cluster.nodes().size()));
+            NodeId victim = cluster.status()
+                    .filter(status -> random.chance(0.4))
+                    .map(NodesStatus::coordinator)
+                    .orElse(any);
+            switch (random.below(4)) {
+                case 0 -> world.node(victim).pause();
+                case 1 -> world.network().isolate(victim);
+                case 2 ->
+                    world.network()
+                            .partition(
+                                    List.of(victim),
+                                    cluster.nodes().stream()
+                                            .filter(node -> random.chance(0.5))
+                                            .toList());
+                default -> cluster.kill(victim);
+            }
+        }
+        heal(cluster);
+        world.network().conditions(NetworkConditions.calm());
+        cluster.run(5);
+        cluster.kill(n(1 + random.below(cluster.nodes().size())));
+        cluster.awaitBalanced();
+        cluster.verify(true);
+    }
+
+    private static void heal(RepairCluster cluster) {
+        cluster.world().network().healAll();
+        cluster.nodes().forEach(node -> cluster.world().node(node).resume());
+        cluster.nodes().forEach(cluster::start);
+    }
+
+    /** Each group runs on its members and, if it will lose one, on six spare nodes, because 300,000 replicas do not fit into one process. */
+    @Tag("long")
+    @Timeout(1_800)
+    @Test
+    void aHundredNodesRegainFullReplication() {
+        RepairCluster cluster = RepairCluster.of(1, 100, 0);
+        // The shortest silence with the default intervals.
+        Duration silence = Duration.ofSeconds(50);
+        cluster.settings()
+                .bootstrapDelay(Duration.ZERO)
+                .repair(node -> new RepairSettings(Optional.of(cluster.zoneOf(node)), true, silence));
+        cluster.nodes().forEach(cluster::start);
+        NodeId lost = n(50);
+        for (int i = 0; i < 3_000; i++) {
+            int first = i;
+            List<NodeId> hosts = new ArrayList<>(IntStream.range(first, first + 3)
+                    .mapToObj(at -> n(1 + at % 100))
+                    .toList());
+            ReplicatedActor<?> actor = ReplicatedActor.of("g" + i, Counter::new)
+                    .withInitialAddresses(
+                            hosts.stream().collect(Collectors.toMap(NodeId::value, SimulatedCluster::addressOf)));
+            if (hosts.contains(lost)) {
+                IntStream.range(0, 6).forEach(spare -> hosts.add(n(1 + (55 + first / 100 * 3 + spare) % 100)));
+            }
+            hosts.forEach(node ->
+                    cluster.world().node(node).execute(() -> cluster.raft(node).start(actor)));
+            cluster.groups.add(new GroupId("g" + i));
+        }
+        cluster.await(() -> cluster.groups.stream()
+                        .allMatch(group -> cluster.leaderOf(group).isPresent())
+                && cluster.status()
+                        .filter(status -> status.nodes().size() == 100)
+                        .isPresent());
+        assertEquals(90, cluster.replicasOn(lost));
+
+        long startNanos = cluster.world().nowNanos();
+        cluster.kill(lost);
+        cluster.await(() -> cluster.replicasOn(lost) == 0);
+
+        assertEquals(90, cluster.moveCount);
+        System.out.println("Repaired "
+                + Duration.ofNanos(cluster.world().nowNanos() - startNanos)
+                        .minus(silence)
+                        .toSeconds() + " s after repair-after");
+    }
+}

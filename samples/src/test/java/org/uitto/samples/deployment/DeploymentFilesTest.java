@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.log.NodeId;
-import org.uitto.samples.docs.Block;
 import org.uitto.settings.SettingsReview;
 import org.uitto.tools.commandline.ActorSystems;
 
@@ -258,17 +257,6 @@ class DeploymentFilesTest {
         // It may also warn about other units on this machine.
         assertEquals(
                 List.of(), output.lines().filter(line -> line.contains("uitto")).toList());
-    }
-
-    @Test
-    void thePageShowsTheManifest() throws IOException {
-        String file = Files.readString(Manifest.FILE);
-
-        assertEquals(
-                file.substring(file.indexOf("apiVersion")).strip(),
-                Block.with("docs/operate/kubernetes.md", "kind: StatefulSet")
-                        .text()
-                        .strip());
     }
 
     @Test

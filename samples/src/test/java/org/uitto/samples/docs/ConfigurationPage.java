@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 final class ConfigurationPage {
     private static final Pattern OPENS = Pattern.compile("([A-Za-z0-9.\"$_-]+) \\{");
     private static final Pattern SETTING = Pattern.compile("([A-Za-z0-9.\"$_-]+)(?: = (.+)| (\\{.*}))");
-    private static final String CODE_INDENT = "   ";
+    private static final Pattern SENTENCE_END = Pattern.compile("(?<=\\.) ");
+    private static final Pattern PLUGIN_WIRING =
+            Pattern.compile(".*(\\.class|\\.mailbox-type|-dispatcher|\\.journal\\.(query|state)\\..*)");
 
     private ConfigurationPage() {}
 
@@ -22,9 +24,11 @@ final class ConfigurationPage {
         StringBuilder page = new StringBuilder("""
             # Configuration
 
-            This page lists every setting with its default value. Uitto uses Pekko's HOCON configuration; [config/](../../config) has a complete
-            example. A node validates its settings at startup. An invalid value fails the startup with an error that names the file, the line and
-            the valid values.
+            This page summarizes the library's settings with their defaults. Each heading links to the `reference.conf` that explains them in
+                full. The [web server](../../samples/server/src/main/resources/reference.conf), the
+                [etcd server](../../samples/etcd/src/main/resources/reference.conf) and the
+                [Redis server](../../samples/redis/src/main/resources/reference.conf) have their own. An invalid value fails the startup with an
+                error that names the file, the line and the valid values.
 
             - **Unknown settings** under `uitto` are ignored, with a warning that suggests the closest name. If the name looks like a misspelled
               setting for a data directory, startup fails. It succeeds only if the directory that the node falls back to already contains data.
@@ -39,20 +43,16 @@ final class ConfigurationPage {
             The page is generated from the `reference.conf` files. To change it, edit their comments and run
             `mvn -pl samples -am test -Dtest=ConfigurationPageTest -Duitto.write-docs=true -Dsurefire.failIfNoSpecifiedTests=false`.
             """);
-        section(page, "Nodes and groups (`uitto-runtime`)", Path.of("../runtime/src/main/resources/reference.conf"));
+        section(page, "Nodes and groups", Path.of("../runtime/src/main/resources/reference.conf"));
         section(
                 page,
-                "Journal, snapshots and serialization (`uitto-persistence`)",
+                "Journal, snapshots and serialization",
                 Path.of("../persistence/src/main/resources/reference.conf"));
-        section(page, "Web pages and metrics (`uitto-server`)", Path.of("server/src/main/resources/reference.conf"));
-        section(page, "The etcd server (`uitto-etcd`)", Path.of("etcd/src/main/resources/reference.conf"));
-        section(page, "The Redis server (`uitto-redis`)", Path.of("redis/src/main/resources/reference.conf"));
-        section(page, "Benchmarks and fault injection (`uitto-lab`)", Path.of("lab/src/main/resources/reference.conf"));
         return page.toString();
     }
 
     private static void section(StringBuilder page, String title, Path file) throws IOException {
-        page.append("\n## ").append(title).append('\n');
+        page.append("\n## [" + title + "](../" + file + ")\n\n");
         ArrayDeque<String> path = new ArrayDeque<>();
         List<String> comment = new ArrayList<>();
         for (String line : Files.readAllLines(file)) {
@@ -65,9 +65,6 @@ final class ConfigurationPage {
                 comment.add(text.substring(1).stripTrailing());
             } else if (opens.matches()) {
                 path.addLast(opens.group(1));
-                if (isUserSetting(path) && !comment.isEmpty()) {
-                    entry(page, String.join(".", path), comment);
-                }
                 comment.clear();
             } else if (text.equals("}")) {
                 path.pollLast();
@@ -75,7 +72,9 @@ final class ConfigurationPage {
             } else if (setting.matches()) {
                 path.addLast(setting.group(1));
                 boolean isOptionalOverride = String.valueOf(setting.group(2)).startsWith("${?");
-                if (isUserSetting(path) && !isOptionalOverride) {
+                if (isUserSetting(path)
+                        && !isOptionalOverride
+                        && (!comment.isEmpty() || path.contains("election-timeout"))) {
                     String value = setting.group(2) == null ? setting.group(3) : setting.group(2);
                     entry(page, String.join(".", path) + " = " + value, comment);
                 }
@@ -85,32 +84,19 @@ final class ConfigurationPage {
         }
     }
 
-    /** Returns whether users may set this path. Class registrations and load-time values are internal. */
+    /** Returns whether the page lists this path. It omits registrations, load-time values and the wiring of plugins. */
     private static boolean isUserSetting(ArrayDeque<String> path) {
         String name = String.join(".", path);
         return (name.startsWith("uitto")
                         && !name.startsWith("uitto.kryo.registr")
+                        && !PLUGIN_WIRING.matcher(name).matches()
                         && !name.startsWith("uitto.as-loaded"))
                 || name.equals("uitto.kryo.registrations");
     }
 
-    /** Appends a heading and its comment. Indented lines of the comment become a code block. */
-    private static void entry(StringBuilder page, String heading, List<String> comment) {
-        page.append("\n### `").append(heading).append("`\n");
-        if (comment.isEmpty()) {
-            return;
-        }
-        page.append('\n');
-        boolean isInCode = false;
-        for (String line : comment) {
-            boolean isCode = line.startsWith(CODE_INDENT);
-            if (isCode != isInCode) {
-                page.append(isCode ? "```hocon\n" : "```\n");
-                isInCode = isCode;
-            }
-            page.append(isCode ? line.substring(CODE_INDENT.length()) : line.strip())
-                    .append('\n');
-        }
-        page.append(isInCode ? "```\n" : "");
+    /** Appends a setting with the first sentence of its comment. */
+    private static void entry(StringBuilder page, String setting, List<String> comment) {
+        String summary = SENTENCE_END.split(String.join("", comment).strip(), 2)[0];
+        page.append("- `" + setting + "`" + (summary.isEmpty() ? "" : ": " + summary) + "\n");
     }
 }

@@ -324,7 +324,7 @@
     </profile>
     <profile>
       <!-- mvn -pl runtime -am -Ppit test-compile pitest:mutationCoverage: mutants of the rules, against the tests of the rules alone.
-           See docs/internals/mutations.md. -->
+           See runtime/src/test/mutations.md. -->
       <id>pit</id>
       <build>
         <plugins>

@@ -17,10 +17,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Compares the first table of docs/internals/pekko-internals.md with the bytecode of persistence and runtime. */
+/** Compares the first table of runtime/src/test/pekko-internals.md with the bytecode of persistence and runtime. */
 @AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
 class PekkoInternalsTest {
-    private static final Path PAGE = Path.of("../docs/internals/pekko-internals.md");
+    private static final Path PAGE = Path.of("../runtime/src/test/pekko-internals.md");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern INTERNAL_PACKAGE = Pattern.compile(".*\\.(internal|impl|sysmsg)(\\..*)?");
 

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/internals/verification.md} and {@code docs/internals/scenarios.md} name only tests that exist. */
+/** The pages on the simulation and on failure scenarios name only tests that exist. */
 class TestingPageTest {
     private static final List<String> MODULES = List.of(
             "persistence",
@@ -32,8 +32,8 @@ class TestingPageTest {
             "samples/etcd",
             "samples/examples",
             "samples/lab");
-    private static final Path TESTING = Path.of("../docs/internals/verification.md");
-    private static final Path SCENARIOS = Path.of("../docs/internals/scenarios.md");
+    private static final Path TESTING = Path.of("../samples/lab/simulation.md");
+    private static final Path SCENARIOS = Path.of("../runtime/src/test/scenarios.md");
     /**
      * Matches a class, a method of it, or a method of the most recently named class. The method name may be
      * abbreviated.

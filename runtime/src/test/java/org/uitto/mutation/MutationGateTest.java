@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks that the bugs in {@code mutations.txt} are detected. Running all of them takes many minutes: use
  * {@code -Duitto.mutations=all}, or select some with {@code -Duitto.mutations=C1,D2}. A full run writes the table in
- * docs/internals/mutations.md.
+ * runtime/src/test/mutations.md.
  */
 class MutationGateTest {
     private static final Path ROOT = Path.of(System.getProperty("uitto.root", ".."));
-    private static final Path PAGE = ROOT.resolve("docs/internals/mutations.md");
+    private static final Path PAGE = ROOT.resolve("runtime/src/test/mutations.md");
     private static final String BEGIN = "<!-- begin of the table, written by MutationGateTest -->\n";
     private static final String END = "<!-- end of the table -->\n";
 

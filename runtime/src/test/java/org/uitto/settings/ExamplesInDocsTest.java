@@ -20,8 +20,7 @@ class ExamplesInDocsTest {
     private static final Config DEFAULTS = ConfigFactory.defaultReference();
 
     /** The environment variables that the pages use. */
-    private static final Config ENVIRONMENT = ConfigFactory.parseString(
-            "NODE = a, POD_NAME = wallet-0, PORT = 7351, PORT_A = 7351, PORT_B = 7352, PORT_C = 7353");
+    private static final Config ENVIRONMENT = ConfigFactory.parseString("NODE = a, POD_NAME = wallet-0, PORT = 7351");
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("../docs"))) {

@@ -148,7 +148,7 @@ class ArtifactsByMavenTest {
     private static long check(String artifact, String dependencies, String imports, String code) throws Exception {
         MavenSandbox maven = Objects.requireNonNull(sandbox);
         Path project = Files.createTempDirectory(folder, artifact);
-        Tutorial.writeTo(project);
+        new Tutorial().writeTo(project);
         Path pom = project.resolve("pom.xml");
         Files.writeString(pom, Files.readString(pom).replace("</dependencies>", dependencies + "</dependencies>"));
         Files.writeString(project.resolve("src/test/java/Check.java"), PROGRAM.formatted(imports, code));

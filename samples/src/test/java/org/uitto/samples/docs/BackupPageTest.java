@@ -35,7 +35,7 @@ class BackupPageTest {
     }
 
     private static void startAll(Checkout checkout) {
-        Block.with("README.md", "node --config config/node-a.conf")
+        Block.with("docs/operate/deployment.md", "node --config config/node-c.conf")
                 .text()
                 .lines()
                 .forEach(checkout::start);

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
@@ -21,12 +20,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.tools.server.LoopbackPorts;
 
-/** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its three nodes run. */
+/** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its nodes run. */
 @Timeout(300)
 class GettingStartedTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final Tutorial tutorial = new Tutorial();
 
     @TempDir
     private Path folder = Path.of("");
@@ -37,9 +37,11 @@ class GettingStartedTest {
         compile();
         List<Process> nodes = new ArrayList<>();
         try {
-            Map<String, Integer> ports = ports();
+            Map<String, String> ports = Map.of("a", "7351", "b", "7352", "c", "7353");
             for (String node : ports.keySet()) {
-                nodes.add(start(node, ports));
+                Map<String, String> variables =
+                        Map.of("NODE", node, "PORT", tutorial.withFreePorts(ports.getOrDefault(node, "")));
+                nodes.add(start(node, variables, "-Dconfig.resource=three-nodes.conf", "com.example.Node"));
             }
 
             TreeSet<String> printed = new TreeSet<>();
@@ -50,8 +52,8 @@ class GettingStartedTest {
                         for (String node : ports.keySet()) {
                             Files.readString(output(node))
                                     .lines()
-                                    .filter(line -> line.startsWith("The balance is ")
-                                            || line.contains("Nothing was deposited"))
+                                    .filter(line ->
+                                            line.startsWith("The balance is ") || line.contains("The deposit failed"))
                                     .forEach(printed::add);
                         }
                         return printed.size() >= 3;
@@ -59,6 +61,25 @@ class GettingStartedTest {
             assertEquals("[The balance is 100, The balance is 200, The balance is 300]", printed.toString());
         } finally {
             for (Process node : nodes) {
+                node.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void oneNodeWithFiveLinesOfConfigurationKeepsItsBalance() throws IOException, InterruptedException {
+        compile();
+        assertEquals(
+                5,
+                Files.readAllLines(folder.resolve("src/main/resources/application.conf"))
+                        .size());
+
+        for (String balance : List.of("The balance is 100", "The balance is 200")) {
+            Process node = start("single", Map.of(), "com.example.Node");
+            try {
+                waitAtMost(TIMEOUT).until(() -> read("single"), output -> output.contains(balance));
+            } finally {
                 node.destroyForcibly().waitFor();
             }
         }
@@ -89,7 +110,7 @@ class GettingStartedTest {
     }
 
     private void compile() throws IOException {
-        List<String> sources = Tutorial.writeTo(folder).stream()
+        List<String> sources = tutorial.writeTo(folder).stream()
                 .map(Path::toString)
                 .filter(file -> file.endsWith(".java"))
                 .toList();
@@ -114,15 +135,7 @@ class GettingStartedTest {
         return folder.resolve(node + ".out");
     }
 
-    private static Map<String, Integer> ports() {
-        Map<String, Integer> ports = new TreeMap<>();
-        for (String node : List.of("a", "b", "c")) {
-            ports.put(node, LoopbackPorts.one());
-        }
-        return ports;
-    }
-
-    private Process start(String node, Map<String, Integer> ports, String... main) throws IOException {
+    private Process start(String node, Map<String, String> variables, String... main) throws IOException {
         // Not the samples' own application.conf, which is on this test's class path.
         String classPath = Stream.concat(
                         Stream.of(
@@ -143,15 +156,12 @@ class GettingStartedTest {
             command.add("--sun-misc-unsafe-memory-access=allow"); // Otherwise a JVM warning about Pekko appears in the
             // compared output.
         }
-        command.addAll(main.length == 0 ? List.of("com.example.Node") : List.of(main));
+        command.addAll(List.of(main));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output(node).toFile());
-        builder.environment().put("NODE", node);
-        builder.environment().put("PORT", String.valueOf(ports.getOrDefault(node, 0)));
-        ports.forEach((id, port) ->
-                builder.environment().put("PORT_" + id.toUpperCase(java.util.Locale.ROOT), String.valueOf(port)));
+        builder.environment().putAll(variables);
         return builder.start();
     }
 }

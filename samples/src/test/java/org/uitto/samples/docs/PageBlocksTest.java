@@ -31,12 +31,12 @@ import org.uitto.samples.docs.Checkout.CommandResult;
 import org.uitto.tools.commandline.ExitCode;
 
 /**
- * Runs the commands that the pages show, in one scenario on one cluster that starts with the README's commands. Any other block
+ * Runs the commands that the pages show, in one scenario on one cluster that starts with the deployment page's commands. Any other block
  * has a {@linkplain Block#marker() marker} in its page.
  */
 @Timeout(1800)
 class PageBlocksTest {
-    private static final String README = "README.md";
+    private static final String DEPLOYMENT = "docs/operate/deployment.md";
     private static final String RUNBOOK = "docs/operate/runbook.md";
     private static final String MONITORING = "docs/operate/monitoring.md";
     private static final String MEMBERSHIP = "docs/operate/membership.md";
@@ -93,8 +93,8 @@ class PageBlocksTest {
 
     private static List<Step> scenario() {
         return List.of(
-                new Step(README, "node --config config/node-a.conf", PageBlocksTest::startEach),
-                new Step(README, "counter add 5", runs()),
+                new Step(DEPLOYMENT, "node --config config/node-c.conf", PageBlocksTest::startEach),
+                new Step(DEPLOYMENT, "counter add 5", runs()),
                 new Step(MONITORING, "curl --fail http://127.0.0.1:7361/ready", runs()),
                 new Step(RUNBOOK, "backup all first.uitto", runs()),
                 new Step(RUNBOOK, "recover all", after(() -> Stream.of("b", "c").forEach(checkout::kill))),
@@ -200,7 +200,7 @@ class PageBlocksTest {
     }
 
     private static void startNode(String node) {
-        checkout.start(Block.with(README, "node --config config/node-a.conf")
+        checkout.start(Block.with(DEPLOYMENT, "node --config config/node-c.conf")
                 .lineWith("node-a")
                 .replace("node-a", "node-" + node));
     }

@@ -50,7 +50,7 @@ class PageCodeTest {
         List<String> missing = new ArrayList<>();
 
         for (Block block : Block.all()) {
-            if (LANGUAGES.contains(block.language()) && !block.page().equals(TUTORIAL)) {
+            if (LANGUAGES.contains(block.language())) {
                 for (String part : OMISSION.split(block.text(), -1)) {
                     String code = normalized(part);
                     if (sources.stream().noneMatch(source -> source.contains(code))) {
@@ -130,6 +130,7 @@ class PageCodeTest {
         try (Stream<Path> settings = Files.list(Path.of("../config"))) {
             settings.forEach(files::add);
         }
+        files.add(Path.of("..", TUTORIAL));
         List<String> sources = new ArrayList<>();
         for (Path file : files) {
             sources.add(normalized(Files.readString(file)));

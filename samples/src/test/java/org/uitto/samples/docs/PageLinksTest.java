@@ -33,7 +33,7 @@ class PageLinksTest {
         List<String> dead = new ArrayList<>();
         int count = 0;
 
-        for (Path page : Block.pages()) {
+        for (Path page : pages()) {
             for (MatchResult link : linksIn(textOf(page))) {
                 Path target = link.group(1).isEmpty()
                         ? page
@@ -87,6 +87,23 @@ class PageLinksTest {
         }
 
         assertEquals(List.of(), missing);
+    }
+
+    /** Returns the manual, and the pages that are kept in the modules. */
+    private static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>(Block.pages());
+        for (String folder : List.of(
+                "runtime/src/test",
+                "samples/src/test",
+                "samples/lab",
+                "samples/redis",
+                "samples/server",
+                "samples/examples")) {
+            try (Stream<Path> files = Files.list(TOP.resolve(folder))) {
+                files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+            }
+        }
+        return pages;
     }
 
     private static List<MatchResult> linksIn(String text) {

@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * Follows {@code docs/guide/getting-started.md} with Maven as a new user would: installs the library, builds the
@@ -29,8 +26,10 @@ import org.uitto.tools.server.LoopbackPorts;
 @Timeout(600)
 class TutorialByMavenTest {
     private static final Pattern LIBRARY = Pattern.compile("`(mvn -Plibrary [^`]+)`");
-    private static final Pattern PORT = Pattern.compile("735\\d");
+
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final Tutorial tutorial = new Tutorial();
 
     @TempDir
     private Path folder = Path.of("");
@@ -45,7 +44,7 @@ class TutorialByMavenTest {
 
         long startNanos = System.nanoTime();
         Path project = Files.createDirectory(folder.resolve("wallet"));
-        Tutorial.writeTo(project);
+        tutorial.writeTo(project);
         String tests = maven.run(project, "mvn test");
         assertTrue(tests.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), tests);
         assertTrue(
@@ -54,33 +53,38 @@ class TutorialByMavenTest {
                         .matcher(tests)
                         .find(),
                 tests);
-        runTheNodes(maven, project);
+        runNodes(maven, project, commands("compile exec:java"), "The balance is 100");
+        List<String> three = commands("NODE=a");
+        maven.run(project, three.get(0));
+        runNodes(maven, project, three.subList(1, three.size()), "The balance is 300");
 
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
         reporter.publishEntry("from an empty folder to the third deposit", seconds + " s");
     }
 
-    /** Runs each node as in its own terminal, until one prints the final balance. */
-    private void runTheNodes(MavenSandbox maven, Path project) throws IOException, InterruptedException {
-        Map<String, String> ports = new HashMap<>();
-        List<String> lines = PORT.matcher(Block.with(Tutorial.PAGE, "exec:java").text())
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), page -> String.valueOf(LoopbackPorts.one())))
+    private List<String> commands(String part) {
+        return tutorial.withFreePorts(Block.with(Tutorial.PAGE, part).text())
                 .lines()
                 .toList();
+    }
+
+    /** Runs each node as in its own terminal, until one prints {@code balance}. */
+    private void runNodes(MavenSandbox maven, Path project, List<String> lines, String balance)
+            throws IOException, InterruptedException {
         List<Path> terminals = new ArrayList<>();
         List<Process> nodes = new ArrayList<>();
-        maven.run(project, lines.get(0));
+
         try {
-            for (String node : lines.subList(2, lines.size())) {
+            for (String node : lines) {
                 Path terminal = folder.resolve("terminal" + nodes.size() + ".out");
                 terminals.add(terminal);
-                nodes.add(maven.start(project, terminal, lines.get(1) + "\n" + node));
+                nodes.add(maven.start(project, terminal, node));
             }
             waitAtMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(50))
                     .until(
                             () -> terminals.stream().map(MavenSandbox::read).toList(),
-                            outputs -> outputs.stream().anyMatch(output -> output.contains("The balance is 300")));
+                            outputs -> outputs.stream().anyMatch(output -> output.contains(balance)));
         } finally {
             for (Process node : nodes) {
                 node.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -49,9 +49,9 @@ class ArtifactsByMavenTest {
                 }
 
                 /** Starts the tutorial's node, with two more Kryo ids that the etcd and Redis servers use too. */
-                static void startOwnNode(String port, String other, String third) {
-                    java.util.Map.of("NODE", "a", "PORT", port, "PORT_A", port, "PORT_B", other, "PORT_C", third)
-                            .forEach(System::setProperty);
+                static void startOwnNode(int port) {
+                    System.setProperty("uitto.members.a", "127.0.0.1:" + port);
+                    System.setProperty("pekko.remote.artery.canonical.port", String.valueOf(port));
                     ConfigFactory.invalidateCaches();
                     Config config = ConfigFactory.parseString(
                                     "uitto.kryo.registrations { \\"Check$One\\" = 1110, \\"Check$Two\\" = 1210 }")
@@ -74,9 +74,8 @@ class ArtifactsByMavenTest {
 
     private static @Nullable MavenSandbox sandbox;
 
-    private final List<Integer> ports = List.copyOf(LoopbackPorts.free(3));
-    private final String startOwnNode =
-            "startOwnNode(\"" + ports.get(0) + "\", \"" + ports.get(1) + "\", \"" + ports.get(2) + "\");";
+    private final int port = LoopbackPorts.one();
+    private final String startOwnNode = "startOwnNode(" + port + ");";
 
     @BeforeAll
     static void install() throws Exception {
@@ -116,9 +115,9 @@ class ArtifactsByMavenTest {
     @Test
     void theOperatorsCommandsReachTheApplicationsNode() throws Exception {
         Path client = Files.writeString(folder.resolve("client.conf"), """
-                uitto { cluster = wallets, contact-points = ["127.0.0.1:%d"] }
+                uitto { contact-points = ["127.0.0.1:%d"] }
                 pekko { actor.provider = remote, remote.artery.canonical { hostname = "127.0.0.1", port = 0 } }
-                """.formatted(ports.get(0)));
+                """.formatted(port));
 
         check(
                 "uitto-cli",

@@ -10,68 +10,16 @@ import org.uitto.laboratory.simulate.SimulateCommand;
 import org.uitto.laboratory.soak.SoakCommand;
 import org.uitto.samples.etcd.EtcdCommand;
 import org.uitto.samples.redis.RedisCommand;
+import org.uitto.tools.cli.CommandList;
+import org.uitto.tools.cli.OperatorCommand;
 import org.uitto.tools.cli.RootCommand;
-import org.uitto.tools.commandline.CompletionCommand;
-import org.uitto.tools.journal.JournalCommand;
 import org.uitto.tools.node.NodeCommand;
 import org.uitto.tools.node.TrainCommand;
-import org.uitto.tools.operations.BackupCommand;
-import org.uitto.tools.operations.BalanceCommand;
-import org.uitto.tools.operations.EraseCommand;
-import org.uitto.tools.operations.GroupsCommand;
-import org.uitto.tools.operations.MembersCommand;
-import org.uitto.tools.operations.NodesCommand;
-import org.uitto.tools.operations.RebuildCommand;
-import org.uitto.tools.operations.RecoverCommand;
-import org.uitto.tools.operations.RestoreCommand;
-import org.uitto.tools.operations.ShowEntityCommand;
-import org.uitto.tools.operations.SnapshotCommand;
-import org.uitto.tools.operations.SplitCommand;
-import org.uitto.tools.operations.StatusCommand;
-import org.uitto.tools.operations.TopCommand;
-import org.uitto.tools.operations.TransferCommand;
-import org.uitto.tools.operations.UpgradeCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The command line of the samples. */
-@Command(
-        name = "uitto-samples",
-        description = "Example applications and tools for Uitto, replicated actors on Pekko.",
-        subcommands = {
-            NodeCommand.class,
-            CounterCommand.class,
-            StatusCommand.class,
-            GroupsCommand.class,
-            TopCommand.class,
-            TransferCommand.class,
-            SnapshotCommand.class,
-            EraseCommand.class,
-            RebuildCommand.class,
-            ShowEntityCommand.class,
-            MembersCommand.class,
-            SplitCommand.class,
-            BalanceCommand.class,
-            NodesCommand.class,
-            UpgradeCommand.class,
-            BackupCommand.class,
-            RestoreCommand.class,
-            RecoverCommand.class,
-            KvCommand.class,
-            EtcdCommand.class,
-            RedisCommand.class,
-            QueueCommand.class,
-            DemoCommand.class,
-            BankCommand.class,
-            BenchCommand.class,
-            TrainCommand.class,
-            SoakCommand.class,
-            ChaosCommand.class,
-            JournalCommand.class,
-            JournalBenchCommand.class,
-            SimulateCommand.class,
-            CompletionCommand.class
-        })
+@Command(name = "uitto-samples", description = "Example applications and tools for Uitto, replicated actors on Pekko.")
 public final class Main extends RootCommand {
     private Main() {}
 
@@ -82,5 +30,28 @@ public final class Main extends RootCommand {
 
     static CommandLine commandLine() {
         return new Main().parser();
+    }
+
+    @Override
+    protected CommandList commands() {
+        return new OperatorCommand()
+                .commands()
+                .task("Run a node")
+                .add("node", NodeCommand.class, "Run a node with sample actors")
+                .add("etcd", EtcdCommand.class, "Run an etcd-compatible server")
+                .add("redis", RedisCommand.class, "Run a Redis-compatible server")
+                .add("train", TrainCommand.class, "Run the training load for the JVM's startup cache")
+                .task("Try the samples")
+                .add("demo", DemoCommand.class, "Kill leaders while a client writes to a counter")
+                .add("bank", BankCommand.class, "Kill leaders while money moves between accounts")
+                .add("queue", QueueCommand.class, "Kill leaders while workers process a Redis stream")
+                .add("counter", CounterCommand.class, "Read or change the counter of a running cluster")
+                .add("kv", KvCommand.class, "Read or change the key-value store of a running cluster")
+                .task("Measure and test")
+                .add("bench", BenchCommand.class, "Measure throughput and latency on three local nodes")
+                .add("bench-journal", JournalBenchCommand.class, "Compare a journal with the limit of its disk")
+                .add("soak", SoakCommand.class, "Run a long load and check the result")
+                .add("chaos", ChaosCommand.class, "Inject faults into real node processes")
+                .add("simulate", SimulateCommand.class, "Search for bugs in a deterministic simulation");
     }
 }

@@ -21,29 +21,7 @@ import org.uitto.tools.operations.UpgradeCommand;
 import picocli.CommandLine.Command;
 
 /** The operator's command line, {@code uitto}. Its commands work on the cluster of any application that uses Uitto. */
-@Command(
-        name = "uitto",
-        description = "Operates a running Uitto cluster: your application's or the samples'.",
-        subcommands = {
-            StatusCommand.class,
-            GroupsCommand.class,
-            TopCommand.class,
-            TransferCommand.class,
-            SnapshotCommand.class,
-            EraseCommand.class,
-            RebuildCommand.class,
-            ShowEntityCommand.class,
-            MembersCommand.class,
-            SplitCommand.class,
-            BalanceCommand.class,
-            NodesCommand.class,
-            UpgradeCommand.class,
-            BackupCommand.class,
-            RestoreCommand.class,
-            RecoverCommand.class,
-            JournalCommand.class,
-            CompletionCommand.class
-        })
+@Command(name = "uitto", description = "Operates a running Uitto cluster: your application's or the samples'.")
 public final class OperatorCommand extends RootCommand {
     private static final String LOGGING = "logback.configurationFile";
 
@@ -57,5 +35,33 @@ public final class OperatorCommand extends RootCommand {
             System.setProperty(LOGGING, "cli-logback.xml");
         }
         new OperatorCommand().runAndExit(args);
+    }
+
+    @Override
+    public CommandList commands() {
+        return new CommandList()
+                .task("Inspect a cluster")
+                .add("status", StatusCommand.class, "Print the status of each replica")
+                .add("groups", GroupsCommand.class, "List the groups with their leaders and replicas")
+                .add("top", TopCommand.class, "Show a live view of problems, nodes and groups")
+                .task("Change a cluster")
+                .add("members", MembersCommand.class, "List, add, remove or replace the members of groups")
+                .add("nodes", NodesCommand.class, "List the nodes, or pause and resume automatic repair")
+                .add("balance", BalanceCommand.class, "Distribute replicas and leaders evenly over the nodes")
+                .add("transfer", TransferCommand.class, "Transfer the leadership of a group")
+                .add("snapshot", SnapshotCommand.class, "Take a snapshot and compact the log")
+                .add("upgrade", UpgradeCommand.class, "Enable the newest protocol version")
+                .task("Manage entities")
+                .add("entity", ShowEntityCommand.class, "Print the state or the events of an entity")
+                .add("rebuild", RebuildCommand.class, "Recompute the states of entities from their events")
+                .add("erase", EraseCommand.class, "Erase an entity from all disks")
+                .add("split", SplitCommand.class, "Split a group of entities")
+                .task("Back up and recover")
+                .add("backup", BackupCommand.class, "Write a backup of a running cluster")
+                .add("restore", RestoreCommand.class, "Verify a backup, or start a new cluster from it")
+                .add("recover", RecoverCommand.class, "Recover groups that have lost their majority")
+                .add("journal", JournalCommand.class, "Verify, print or repair the journal of a stopped node")
+                .task("Set up a shell")
+                .add("completion", CompletionCommand.class, "Print a completion script for bash and zsh");
     }
 }

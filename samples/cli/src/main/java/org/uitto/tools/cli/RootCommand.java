@@ -46,16 +46,26 @@ public abstract class RootCommand {
     /** Called by subclasses. */
     protected RootCommand() {}
 
+    /** Returns the subcommands, in the order of the help. */
+    protected abstract CommandList commands();
+
     /** Runs the subcommand in {@code args} and exits the process with its exit code. */
     protected final void runAndExit(String[] args) {
         LoggerFactory.getILoggerFactory(); // Initializes logging before several threads need it.
         StandardOutput.install();
-        System.exit(parser().execute(args));
+        System.exit(parser(args.length == 0 ? "" : args[0]).execute(args));
     }
 
     /** Returns a parser that runs this command's subcommands. */
     public final CommandLine parser() {
-        return ArgumentTypes.addTo(new CommandLine(this))
+        return parser("");
+    }
+
+    /** Returns a parser for a command line whose first argument is {@code invoked}. */
+    public final CommandLine parser(String invoked) {
+        CommandLine parser = new CommandLine(this);
+        commands().addTo(parser, invoked);
+        return ArgumentTypes.addTo(parser)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(colours(Colours.inOutput()))
                 .setExecutionStrategy(RootCommand::execute)

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ class PageCodeTest {
             "(?<!<groupId>com.example</groupId>)<artifactId>([\\w.-]+)</artifactId><version>([\\w.-]+)</version>");
     private static final Pattern NAMED = Pattern.compile(" -(?:P|pl |Dtest=)([\\w,'/]+)");
 
+    private static final Set<String> TEST_FILES = new HashSet<>();
     private static final List<Path> MODULES = Stream.of(
                     "persistence",
                     "runtime",
@@ -109,15 +112,15 @@ class PageCodeTest {
     }
 
     /** Whether there is a test class of this name. */
-    static boolean isTest(String name) throws IOException {
-        for (Path module : MODULES) {
-            try (Stream<Path> files = Files.walk(module.resolve("src/test/java"))) {
-                if (files.anyMatch(file -> file.endsWith(name + ".java"))) {
-                    return true;
+    static synchronized boolean isTest(String name) throws IOException {
+        if (TEST_FILES.isEmpty()) {
+            for (Path module : MODULES) {
+                try (Stream<Path> files = Files.walk(module.resolve("src/test/java"))) {
+                    files.forEach(file -> TEST_FILES.add(file.getFileName().toString()));
                 }
             }
         }
-        return false;
+        return TEST_FILES.contains(name + ".java");
     }
 
     private static List<String> sources() throws IOException {

@@ -91,7 +91,7 @@ class CompletionTest {
         "uitto members add counter d=127.0.0.1:7354 --le, --learner",
         "uitto recover a, all",
         "uitto status --config uitto-s, uitto-samples",
-        "uitto-samples no, node",
+        "uitto-samples no, node nodes",
         "uitto-samples node --actor c, counter chat",
         "uitto-samples chaos --nemesis ro, rolling-restart rollback",
         "uitto-samples bench-journal --shape p, persist pipeline"

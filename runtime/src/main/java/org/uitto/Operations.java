@@ -30,6 +30,7 @@ import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.registry.NodeRegistry;
+import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -58,7 +59,7 @@ public final class Operations {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final NodeRegistry registry;
-    private final ClusterNodes nodes;
+    private final RegistryClient nodes;
     private final LocalReplicaRunner hosting;
     private final ProtocolEventPublisher tap;
     private final AdminClient adminClient;
@@ -70,7 +71,7 @@ public final class Operations {
 
     Operations(
             NodeEnvironment environment,
-            ClusterNodes nodes,
+            RegistryClient nodes,
             LocalReplicaRunner hosting,
             ProtocolEventPublisher tap,
             AdminClient adminClient,
@@ -129,8 +130,10 @@ public final class Operations {
      */
     public CompletionStage<ErasureStatus> erasureStatus(String name, Optional<String> entityId, Duration timeout) {
         GroupId group = new GroupId(name);
-        ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), contacts(), timeout);
-        return hosting.eventPages(group).committedIndex().thenCompose(query::run);
+        return nodes.contacts(timeout).thenCompose(all -> {
+            ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), all, timeout);
+            return hosting.eventPages(group).committedIndex().thenCompose(query::run);
+        });
     }
 
     /**

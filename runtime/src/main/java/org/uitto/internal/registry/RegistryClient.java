@@ -109,6 +109,17 @@ public final class RegistryClient implements ClusterNodes {
                 .thenAccept(found -> registry.merge(merged(found)));
     }
 
+    /** Returns the addresses of the cluster's nodes. A client that has no registry yet asks for it first. */
+    public CompletionStage<List<String>> contacts(Duration timeout) {
+        if (registry.fingerprint() != 0 || !settings.repair().monitorsNodes()) {
+            return completedFuture(registry.contacts());
+        }
+        return reports(allAddresses(), timeout).thenApply(found -> {
+            registry.merge(merged(found));
+            return registry.contacts();
+        });
+    }
+
     private List<String> allAddresses() {
         return Stream.concat(settings.contacts().stream(), registry.contacts().stream())
                 .distinct()

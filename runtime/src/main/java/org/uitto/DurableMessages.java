@@ -55,7 +55,7 @@ public final class DurableMessages {
         return resolve(group, Optional.of(id), false, timeout);
     }
 
-    /** Retries all parked messages of a group, and returns their number. */
+    /** Retries the parked messages of a group, up to 100,000, and returns their number. */
     public CompletionStage<Integer> retryParked(String group, Duration timeout) {
         return resolve(group, Optional.empty(), false, timeout);
     }
@@ -68,7 +68,7 @@ public final class DurableMessages {
         return resolve(group, Optional.of(id), true, timeout);
     }
 
-    /** Removes all parked messages of a group, and returns their number. */
+    /** Removes the parked messages of a group, up to 100,000, and returns their number. */
     public CompletionStage<Integer> discardParked(String group, Duration timeout) {
         return resolve(group, Optional.empty(), true, timeout);
     }

@@ -40,6 +40,7 @@ import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.memory.HeapMonitor;
+import org.uitto.replicated.internal.messaging.MessageErasure;
 import org.uitto.replicated.internal.messaging.MessageTable;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
@@ -251,6 +252,7 @@ class ArchitectureTest {
                             NestedBehaviorAdapter.class,
                             KeyedCommand.class,
                             MessageTable.class,
+                            MessageErasure.class,
                             PostCommitSideEffect.class,
                             EventPageSource.class,
                             EventReader.class,

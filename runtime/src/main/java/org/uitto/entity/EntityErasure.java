@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +21,7 @@ import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ErasureStatus.Outstanding;
+import org.uitto.replicated.internal.messaging.MessageErasure;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -65,14 +67,18 @@ public final class EntityErasure {
                         .ask(
                                 timeout,
                                 (layout, remaining) -> eraseInAll(
-                                        groupsIn(layout, typeKey, Optional.of(entityId)), entityId, remaining)));
+                                        typeKey,
+                                        groupsIn(layout, typeKey, Optional.of(entityId)),
+                                        entityId,
+                                        remaining)));
     }
 
     /**
      * Erases an entity in its owner, the last of {@code groups}, and then in its former owners. In this order, a stale layout has no effect, and
      * {@link #merged} can detect an interrupted erasure.
      */
-    private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Duration timeout) {
+    private CompletionStage<Done> eraseInAll(
+            EntityTypeKey<?> typeKey, List<String> groups, String entityId, Duration timeout) {
         Deadline deadline = Deadline.in(system, timeout);
         int owner = groups.size() - 1;
         CompletionStage<Done> erased =
@@ -85,7 +91,15 @@ public final class EntityErasure {
                     replyTo -> new SplitCommand.EraseMoved<>(entityId, replyTo),
                     deadline.remaining()));
         }
-        return erased;
+        return erased.thenCompose(done -> messagesOf(typeKey, groups, entityId, deadline::remaining)
+                        .run())
+                .thenApply(done -> Done.getInstance());
+    }
+
+    private MessageErasure messagesOf(
+            EntityTypeKey<?> typeKey, List<String> owners, String entityId, Supplier<Duration> remaining) {
+        return new MessageErasure(
+                system, node::ref, typeKey.group(), owners.get(owners.size() - 1), entityId, remaining);
     }
 
     private CompletionStage<Done> eraseIn(
@@ -138,7 +152,14 @@ public final class EntityErasure {
                                     replies.stream()
                                             .map(CompletableFuture::join)
                                             .toList(),
-                                    entityId.isPresent()));
+                                    entityId.isPresent()))
+                            .thenCompose(own -> entityId.isEmpty() || !own.isErased()
+                                    ? CompletableFuture.completedFuture(own)
+                                    : messagesOf(typeKey, groups, entityId.get(), () -> perRound)
+                                            .extend(
+                                                    own,
+                                                    (peer, id) -> node.operations()
+                                                            .erasureStatus(peer, Optional.of(id), perRound)));
                 }));
     }
 

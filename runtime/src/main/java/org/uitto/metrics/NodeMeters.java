@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToIntFunction;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -23,6 +25,7 @@ import org.uitto.journal.JournalWatch;
 import org.uitto.journal.SegmentJournal;
 import org.uitto.log.GroupId;
 import org.uitto.node.ClusterClock;
+import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.store.internal.StoreProvider;
 import org.uitto.store.internal.StoreUsage;
@@ -45,6 +48,7 @@ final class NodeMeters {
     private final Timer commits;
     private final Optional<DiskUsageProbe> journal;
     private final Runnable unsubscribeJournal;
+    private volatile Collection<MessageStatus> backlogs = List.of();
     private volatile boolean isReady;
     private boolean isCertificateKnown;
     private long lastCheckNanos;
@@ -100,6 +104,7 @@ final class NodeMeters {
                         ? 1
                         : 0);
         registerMemoryMeters(HeapMonitor.get(node));
+        registerMessageMeters();
         registerStoreMeters(Stores.get(node));
         this.journal = Optional.of(settings.getString("uitto.log.journal"))
                 .filter(plugin -> settings.hasPath(plugin + ".class")
@@ -108,6 +113,33 @@ final class NodeMeters {
                         node.dispatchers().lookup(DispatcherSelector.blocking()),
                         () -> JournalRoom.of(settings, plugin)));
         this.unsubscribeJournal = journal.map(this::registerJournalMeters).orElse(() -> {});
+    }
+
+    private void registerMessageMeters() {
+        sumOfBacklogs(
+                "outbox",
+                "durable messages that their receivers' groups have not stored yet",
+                MessageStatus::outboxCount);
+        sumOfBacklogs("inbox", "received durable messages that are not handled yet", MessageStatus::inboxCount);
+        sumOfBacklogs("parked", "parked durable messages", MessageStatus::parkedCount);
+        sumOfBacklogs("gaps", "gaps in durable messages after a recovery or a restore", MessageStatus::gapCount);
+        meters.gauge(
+                "uitto.messages.oldest",
+                "seconds",
+                "Age of the oldest pending durable message in the groups that this node leads",
+                () -> backlogs.stream()
+                                .mapToLong(backlog -> backlog.oldestAge().toMillis())
+                                .max()
+                                .orElse(0)
+                        / 1000.0);
+    }
+
+    private void sumOfBacklogs(String name, String subject, ToIntFunction<MessageStatus> count) {
+        meters.gauge(
+                "uitto.messages." + name,
+                null,
+                "Number of " + subject + ", in the groups that this node leads",
+                () -> backlogs.stream().mapToInt(count).sum());
     }
 
     private void registerMemoryMeters(HeapMonitor heap) {
@@ -203,6 +235,7 @@ final class NodeMeters {
     void poll(boolean isSettled, Consumer<List<GroupId>> onUnresponsive) {
         long now = System.nanoTime();
         lastPollNanos = now;
+        backlogs = operations.messages().local().values();
         if (!isSettled) {
             isReady = false;
         }

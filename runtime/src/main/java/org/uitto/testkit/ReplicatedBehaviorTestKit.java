@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SentMessage;
 import org.uitto.replicated.Timers;
 
 /**
@@ -54,7 +55,8 @@ public final class ReplicatedBehaviorTestKit<Command, Event, State> {
                 outcome.state(),
                 outcome.replies().stream()
                         .map(reply -> new Reply(reply.replyTo(), reply.message()))
-                        .toList());
+                        .toList(),
+                outcome.sent());
     }
 
     /** Returns the state after {@code event}. */
@@ -73,8 +75,14 @@ public final class ReplicatedBehaviorTestKit<Command, Event, State> {
      * @param events the events that would have been replicated
      * @param state the state after these events
      * @param replies the replies that would have been sent after the commit, in order
+     * @param sent the durable messages, in order
      */
-    public record Outcome<Event, State>(List<Event> events, State state, List<Reply> replies) {
+    public record Outcome<Event, State>(List<Event> events, State state, List<Reply> replies, List<SentMessage> sent) {
+        /** Creates the outcome of a command that sends no durable message. */
+        public Outcome(List<Event> events, State state, List<Reply> replies) {
+            this(events, state, replies, List.of());
+        }
+
         /**
          * Returns the message of the first reply.
          *

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.uitto.replicated.SentMessage;
 import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit.RestartResult;
 import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit.SerializationSettings;
 
@@ -98,6 +99,11 @@ public final class DurableStateBehaviorTestKit<Command, State> {
         /** Returns the command. */
         public Command command() {
             return result.command();
+        }
+
+        /** Returns the durable messages that were sent, in order. They are not delivered. */
+        public List<SentMessage> sent() {
+            return result.sent();
         }
 
         /** Returns the state after the command. */

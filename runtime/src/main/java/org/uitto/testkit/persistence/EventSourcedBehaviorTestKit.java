@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.actor.EntityActorContext;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SentMessage;
 
 /**
  * Runs a replicated behavior one command at a time, with the methods of Pekko's class of the same name. Handlers and side effects
@@ -112,7 +113,7 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     public CommandResult<Command, Event, State> runCommand(Command command) {
         runPiped();
         InMemoryEntity.Outcome<Event, State> outcome = run(command);
-        return new CommandResult<>(command, outcome.events(), outcome.state());
+        return new CommandResult<>(command, outcome.sent(), outcome.events(), outcome.state());
     }
 
     private InMemoryEntity.Outcome<Event, State> run(Command command) {
@@ -155,6 +156,9 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
             verifier.reply(reply); // A callback may have sent it.
             return new CommandResultWithReply<>(
                     command,
+                    outcomes.stream()
+                            .flatMap(outcome -> outcome.sent().stream())
+                            .toList(),
                     outcomes.stream()
                             .flatMap(outcome -> outcome.events().stream())
                             .toList(),
@@ -247,11 +251,13 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     /** The result of a command. */
     public static class CommandResult<Command, Event, State> {
         private final Command command;
+        private final List<SentMessage> sent;
         private final List<Event> events;
         private final State state;
 
-        private CommandResult(Command command, List<Event> events, State state) {
+        private CommandResult(Command command, List<SentMessage> sent, List<Event> events, State state) {
             this.command = command;
+            this.sent = sent;
             this.events = events;
             this.state = state;
         }
@@ -259,6 +265,11 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
         /** Returns the command. */
         public Command command() {
             return command;
+        }
+
+        /** Returns the durable messages that were sent, in order. They are not delivered. */
+        public List<SentMessage> sent() {
+            return sent;
         }
 
         /** Returns the events that the command persisted. */
@@ -300,8 +311,9 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
             extends CommandResult<Command, Event, State> {
         private final Reply reply;
 
-        private CommandResultWithReply(Command command, List<Event> events, State state, Reply reply) {
-            super(command, events, state);
+        private CommandResultWithReply(
+                Command command, List<SentMessage> sent, List<Event> events, State state, Reply reply) {
+            super(command, sent, events, state);
             this.reply = reply;
         }
 

@@ -13,6 +13,7 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SentMessage;
 import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
@@ -32,7 +33,8 @@ final class InMemoryEntity<Command, Event, State> {
      * @param state the state after the events, even if it is a deleted one
      * @param isStopped whether the effect requested a stop
      */
-    record Outcome<Event, State>(List<Event> events, State state, boolean isUnhandled, boolean isStopped) {}
+    record Outcome<Event, State>(
+            List<Event> events, State state, List<SentMessage> sent, boolean isUnhandled, boolean isStopped) {}
 
     /** Recovers the state from {@code journal}, and delivers the signals of an activation. */
     @SuppressWarnings("unchecked")
@@ -84,6 +86,7 @@ final class InMemoryEntity<Command, Event, State> {
         Outcome<Event, State> first = handleOne(command);
         Outcome<Event, State> last = first;
         List<Event> events = new ArrayList<>(first.events());
+        List<SentMessage> sent = new ArrayList<>(first.sent());
         while (!last.isStopped()) {
             Command next = stash.poll();
             if (next == null) {
@@ -91,8 +94,10 @@ final class InMemoryEntity<Command, Event, State> {
             }
             last = handleOne(next);
             events.addAll(last.events());
+            sent.addAll(last.sent());
         }
-        return new Outcome<>(List.copyOf(events), last.state(), first.isUnhandled(), last.isStopped());
+        return new Outcome<>(
+                List.copyOf(events), last.state(), List.copyOf(sent), first.isUnhandled(), last.isStopped());
     }
 
     /** Handles a command and runs its side effects. Nothing is persisted if a handler throws or a value cannot be serialized. */
@@ -100,6 +105,7 @@ final class InMemoryEntity<Command, Event, State> {
         Invocation invocation = new Invocation();
         Effect<NumberedEvent, Object> effect = behavior.handle(state, command, invocation, Optional.empty());
         List<Runnable> sideEffects = new ArrayList<>();
+        List<SentMessage> sent = new ArrayList<>();
         boolean isUnhandled = false;
         for (PostCommitSideEffect<Object> step : Inside.steps(effect)) { // They ignore the host's state.
             if (step instanceof PostCommitSideEffect.Reply<Object> reply) {
@@ -108,6 +114,9 @@ final class InMemoryEntity<Command, Event, State> {
                 sideEffects.add(() -> reply.replyTo().tell(message));
             } else if (step instanceof PostCommitSideEffect.Run<Object> run) {
                 sideEffects.add(() -> run.callback().accept(invocation));
+            } else if (step instanceof PostCommitSideEffect.Send<Object> send) {
+                verifier.command(send.message());
+                sent.add(new SentMessage(send.group(), send.entityId(), send.message()));
             } else if (step instanceof PostCommitSideEffect.Stash) {
                 stash.requireRoom(behavior.stashCapacity(), verifier.system());
                 stash.add(command);
@@ -121,7 +130,7 @@ final class InMemoryEntity<Command, Event, State> {
         journal.append(stored);
         advance(invocation.after, sequenceNr + stored.size());
         sideEffects.forEach(Runnable::run);
-        return new Outcome<>(List.copyOf(invocation.events), invocation.after, isUnhandled, invocation.isStopped);
+        return new Outcome<>(List.copyOf(invocation.events), invocation.after, sent, isUnhandled, invocation.isStopped);
     }
 
     private void advance(State next, long lastSequenceNr) {

@@ -59,7 +59,7 @@ enum EntityEnvelopes implements EntityAddressing {
     public Optional<String> entityOf(Object event) {
         return event instanceof EntityEvent own && !own.entityId().isEmpty()
                 ? Optional.of(own.entityId())
-                : Optional.empty();
+                : EntityAddressing.super.entityOf(event);
     }
 
     @Override
@@ -77,7 +77,9 @@ enum EntityEnvelopes implements EntityAddressing {
         } else if (event instanceof EntityEvent.HandoverErased) {
             return Impact.ERASES_EXCEPT_COPY;
         }
-        return event instanceof EntityEvent.SlicesReleased ? Impact.DROPS_COPIES : Impact.NONE;
+        return event instanceof EntityEvent.SlicesReleased
+                ? Impact.DROPS_COPIES
+                : EntityAddressing.super.impactOf(event);
     }
 
     /** The record layout of {@link Happened} is the number of its components, the entity id, and the event with its class id. */

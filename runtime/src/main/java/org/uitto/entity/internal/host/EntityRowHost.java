@@ -54,6 +54,11 @@ record EntityRowHost(EntityTypeKey<?> key, int configuredGroups) implements RowH
     }
 
     @Override
+    public boolean hasHandover(Object state) {
+        return ((EntityTable) state).splitState().handover() != null;
+    }
+
+    @Override
     public Object commandFor(String entityId, Object message) {
         return new ShardingEnvelope<>(entityId, message);
     }

@@ -20,7 +20,9 @@ public interface EntityAddressing {
 
     /** Returns the id of the entity that {@code event} belongs to; empty if it belongs to none. */
     default Optional<String> entityOf(Object event) {
-        return Optional.empty();
+        return event instanceof RowsChanged rows && rows.impact() != Impact.NONE
+                ? Optional.of(rows.erasureId())
+                : Optional.empty();
     }
 
     /** Returns the application's command or event that {@code value} wraps, or else {@code value}. */
@@ -30,7 +32,7 @@ public interface EntityAddressing {
 
     /** Returns what {@code event} means for the data of erased entities. */
     default Impact impactOf(Object event) {
-        return Impact.NONE;
+        return event instanceof RowsChanged rows ? rows.impact() : Impact.NONE;
     }
 
     /**

@@ -59,6 +59,11 @@ public interface RowHost {
         return List.of(new Route(group, Slices.ALL));
     }
 
+    /** Returns whether the state has a copy of the rows that a split has moved. */
+    default boolean hasHandover(Object state) {
+        return false;
+    }
+
     default int sliceOf(String entityId) {
         return 0;
     }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.RowKind;
 import org.uitto.store.internal.rows.Rows;
@@ -13,9 +14,16 @@ import org.uitto.store.internal.rows.Rows;
 /**
  * An event that adds, replaces and removes rows, in any group. It follows the other events of its command, and is left out of event
  * pages. Needs protocol version 4.
+ *
+ * @param impact other than none if the replicas must purge the earlier rows from their logs and snapshots
+ * @param erasureId stands for an entity id in the progress of that purge; otherwise empty
  */
-public record RowsChanged(List<Change> changes) implements KryoSerializable {
+public record RowsChanged(List<Change> changes, Impact impact, String erasureId) implements KryoSerializable {
     public static final int KRYO_ID = 610;
+
+    public RowsChanged(List<Change> changes) {
+        this(changes, Impact.NONE, "");
+    }
 
     /**
      * The change of one row.
@@ -33,11 +41,11 @@ public record RowsChanged(List<Change> changes) implements KryoSerializable {
         return after;
     }
 
-    /** Layout: the count, then for each change its kind and slice (varints), its key, and its optional value. */
+    /** Layout: the count, then for each change its kind and slice (varints), its key, and its optional value; then the optional erasure. */
     public static WireFormat<RowsChanged> format(KryoLimits limits) {
         WireFormat<byte[]> bytes = WireFormat.bytes(limits);
         WireFormat<Optional<byte[]>> value = bytes.optional();
-        return WireFormat.<Change>of(
+        WireFormat<List<Change>> changes = WireFormat.<Change>of(
                         (output, change) -> {
                             output.writeVarInt(change.key.kind().id(), true);
                             output.writeVarInt(change.key.slice(), true);
@@ -47,7 +55,22 @@ public record RowsChanged(List<Change> changes) implements KryoSerializable {
                         input -> new Change(
                                 new RowKind(input.readVarInt(true)).key(input.readVarInt(true), bytes.read(input)),
                                 value.read(input).orElse(null)))
-                .list(limits, 4)
-                .as(RowsChanged::new, RowsChanged::changes);
+                .list(limits, 4);
+        WireFormat<Impact> impact = WireFormat.constant(Impact.class);
+        return WireFormat.of(
+                (output, event) -> {
+                    changes.write(output, event.changes);
+                    output.writeBoolean(event.impact != Impact.NONE);
+                    if (event.impact != Impact.NONE) {
+                        impact.write(output, event.impact);
+                        output.writeString(event.erasureId);
+                    }
+                },
+                input -> {
+                    List<Change> read = changes.read(input);
+                    return input.readBoolean()
+                            ? new RowsChanged(read, impact.read(input), WireFormat.TEXT.read(input))
+                            : new RowsChanged(read);
+                });
     }
 }

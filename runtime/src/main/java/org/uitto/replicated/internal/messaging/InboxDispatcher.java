@@ -133,6 +133,14 @@ final class InboxDispatcher {
         }
     }
 
+    /** Returns whether a message of the inbox, or one that it waits for, has failed. */
+    boolean isStuck(MessageTable table, Message message) {
+        Deque<Attempt> queue =
+                queues.get(new Next(message.sender(), message.receiver().entityId()));
+        return queue != null
+                && (queue.element().failureCount > 0 || table.get(MessageTable.PARKED, queue.element().number) != null);
+    }
+
     /** Returns the number and the error of each message that has failed in this term. */
     SortedMap<Long, String> failures() {
         SortedMap<Long, String> errors = new TreeMap<>();

@@ -7,13 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.MessageStatus.Kind;
@@ -22,23 +18,18 @@ import org.uitto.store.internal.rows.Row;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.RowKind;
 
-/** Lists, retries, discards and erases messages, on the leader. Not thread-safe. */
+/** Lists, retries and discards messages, on the leader. Not thread-safe. */
 final class MessageAdministration {
-    private static final Logger LOG = LoggerFactory.getLogger(MessageAdministration.class);
+    /** Keeps the changes within one log entry. */
+    private static final int MAX_RESOLVED = 100_000;
+
     private static final Pattern ID = Pattern.compile("(in|out|gap)-(\\d{1,18})");
     private static final Map<String, RowKind> KINDS =
             Map.of("in", MessageTable.INBOX, "out", MessageTable.OUTBOX, "gap", MessageTable.GAPS);
 
-    /** An erasure waits this long for the delivery of what its entity has sent. */
-    private static final Duration ERASURE_DELAY = Duration.ofSeconds(3);
-
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
     private final MessagingContext context;
     private final Relay relay;
     private final InboxDispatcher dispatcher;
-    /** The entities whose erasure has had its delay. */
-    private final Set<String> delayed = new HashSet<>();
 
     MessageAdministration(MessagingContext context, Relay relay, InboxDispatcher dispatcher) {
         this.context = context;
@@ -104,7 +95,10 @@ final class MessageAdministration {
         if (request.id().isEmpty()) {
             return resolveInInbox(
                     table,
-                    table.all(MessageTable.PARKED).map(MessageTable::numberOf).toList(),
+                    table.all(MessageTable.PARKED)
+                            .limit(MAX_RESOLVED)
+                            .map(MessageTable::numberOf)
+                            .toList(),
                     request.discards());
         }
         Matcher id = ID.matcher(request.id().get());
@@ -136,48 +130,5 @@ final class MessageAdministration {
         }
         dispatcher.onResolved(new HashSet<>(numbers));
         return numbers.size();
-    }
-
-    /** Returns whether the erasure of an entity has to wait for its messages to leave the outbox. Its mailbox is then held. */
-    boolean delaysErasure(MessageTable table, String entityId) {
-        List<RowKey> sent = table.all(MessageTable.OUTBOX)
-                .filter(row -> Message.ofBytes(row.value()).sender().entityId().equals(entityId))
-                .map(Row::key)
-                .toList();
-        if (sent.isEmpty() || !delayed.add(entityId)) {
-            return false;
-        }
-        context.mailboxes.hold(entityId);
-        releaseWhenDelivered(entityId, sent, ERASURE_DELAY);
-        return true;
-    }
-
-    private void releaseWhenDelivered(String entityId, List<RowKey> sent, Duration left) {
-        context.after(
-                POLL_INTERVAL,
-                () -> context.submit(table -> {
-                    if (left.isNegative() || sent.stream().allMatch(key -> table.get(key) == null)) {
-                        context.mailboxes.release(entityId);
-                    } else {
-                        releaseWhenDelivered(entityId, sent, left.minus(POLL_INTERVAL));
-                    }
-                }));
-    }
-
-    /** Removes the messages of an entity that is being erased. */
-    void erase(MessageTable table, String entityId) {
-        delayed.remove(entityId);
-        List<Row> erased = table.messagesOf(party -> party.entityId().equals(entityId));
-        if (!erased.isEmpty()) {
-            erased.forEach(row -> table.remove(row.key()));
-            dispatcher.onResolved(erased.stream()
-                    .filter(row -> row.key().kind().equals(MessageTable.INBOX))
-                    .map(MessageTable::numberOf)
-                    .collect(Collectors.toSet()));
-            LOG.warn(
-                    "An erasure in group {} discards {} durable messages that have not taken effect",
-                    context.group(),
-                    erased.size());
-        }
     }
 }

@@ -29,7 +29,7 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
             ActorRef<Boolean> replyTo)
             implements MessageCommand {}
 
-    /** Asks the first group of a type for all its groups. */
+    /** Asks the first group of a type for all its groups. May be a read. */
     record GetRoutes(ActorRef<Routes> replyTo) implements MessageCommand {}
 
     /**
@@ -54,4 +54,17 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
      * @param id that of a {@link MessageStatus.Problem}; empty for all parked messages
      */
     record Resolve(Optional<String> id, boolean discards, ActorRef<Integer> replyTo) implements MessageCommand {}
+
+    /** A read of the names that a group has exchanged messages with. */
+    record GetPeers(String erasedId, ActorRef<Peers> replyTo) implements MessageCommand {}
+
+    /** The names, and whether their groups have yet to get {@link EraseCopies} for the entity. */
+    record Peers(List<String> names, boolean isErasing) implements KryoSerializable {}
+
+    /** Removes the messages from and to an erased entity of the type {@code name}, and purges the log. The reply is false if it has to be repeated. */
+    record EraseCopies(String name, String erasedId, Slices slices, ActorRef<Boolean> replyTo)
+            implements MessageCommand {}
+
+    /** Tells the group of an erased entity that all peers have had {@link EraseCopies}. */
+    record CopiesErased(String erasedId, ActorRef<Boolean> replyTo) implements MessageCommand {}
 }

@@ -19,6 +19,7 @@ import org.uitto.replicated.EffectFactories;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.machine.RowHost;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
@@ -30,13 +31,15 @@ final class MessageHandler {
     private static final int INTERNAL_HEADROOM = 2;
 
     final InboxDispatcher dispatcher;
-    final MessageAdministration administration;
+    final MessageEraser eraser;
 
     private final EffectFactory<Object, Object> effects = EffectFactories.instance();
     private final MessagingContext context;
     private final RowHost host;
     private final Supplier<Lineage> lineage;
     private final Relay relay;
+    private final MessageAdministration administration;
+    private final RoundTripCheck roundTrips;
     private final Runnable unregister;
     /** Stands for the history until a new group knows it. Above all real ids, and different if the group is ever created again. */
     private final long provisionalHistory;
@@ -52,6 +55,8 @@ final class MessageHandler {
         this.relay = new Relay(context, initial, this::supersededHistories);
         this.dispatcher = new InboxDispatcher(context);
         this.administration = new MessageAdministration(context, relay, dispatcher);
+        this.eraser = new MessageEraser(context, dispatcher);
+        this.roundTrips = new RoundTripCheck("message", context.machine.system(), true, context.machine.clock());
         this.unregister = MessageBacklogs.register(
                 context.machine.system(),
                 context.group(),
@@ -89,12 +94,22 @@ final class MessageHandler {
             return effects.reply(query.replyTo(), administration.status(table, query.limit()));
         } else if (command instanceof MessageCommand.Resolve request) {
             return effects.reply(request.replyTo(), administration.resolve(table, request));
+        } else if (command instanceof MessageCommand.EraseCopies request) {
+            return effects.reply(request.replyTo(), eraseCopies(state, table, request));
+        } else if (command instanceof MessageCommand.CopiesErased done) {
+            table.set(table.key(MessageTable.ERASING, done.erasedId(), 0), null);
+            return effects.reply(done.replyTo(), true);
         } else if (command instanceof MessageCommand.Pause pause) {
             relay.pause(pause.id(), Duration.ofMillis(pause.millis()));
             return effects.reply(pause.replyTo(), table.lastSent() > 0);
         }
         MessageCommand.Resume resume = (MessageCommand.Resume) command;
         return effects.reply(resume.replyTo(), relay.resume(resume.id()));
+    }
+
+    private boolean eraseCopies(Object state, MessageTable table, MessageCommand.EraseCopies request) {
+        return table.slices.equals(request.slices())
+                && (host.rowsOf(state).isEmpty() || eraser.eraseCopies(table, request, host.hasHandover(state)));
     }
 
     private Effect<Object, Object> onBatch(Object state, MessageTable table, MessageCommand.Deliver batch) {
@@ -209,7 +224,9 @@ final class MessageHandler {
 
     private byte[] encode(Object message) {
         try {
-            return StoredValue.of(context.codec.rest(message)).toBytes();
+            byte[] payload = StoredValue.of(context.codec.rest(message)).toBytes();
+            roundTrips.require(message, true);
+            return payload;
         } catch (KryoSerializationException e) {
             throw new IllegalArgumentException("The message of thenSend must be serializable: " + e.getMessage(), e);
         }

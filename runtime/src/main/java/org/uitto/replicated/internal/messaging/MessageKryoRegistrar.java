@@ -67,6 +67,10 @@ public final class MessageKryoRegistrar implements KryoRegistrar {
                 VAR_LONG.as(Duration::ofMillis, Duration::toMillis),
                 WireFormat.BOOLEAN,
                 problem.list(limits, 6));
+        add(registrations, MessageCommand.GetPeers.class, 620, TEXT, ref);
+        add(registrations, MessageCommand.Peers.class, 621, TEXT.list(limits, 1), WireFormat.BOOLEAN);
+        add(registrations, MessageCommand.EraseCopies.class, 622, TEXT, TEXT, slices, ref);
+        add(registrations, MessageCommand.CopiesErased.class, 623, TEXT, ref);
     }
 
     private static <R extends Record> void add(

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.replicated.internal.machine.RowHost.Slices;
 import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.store.internal.rows.Row;
@@ -43,10 +44,14 @@ public final class MessageTable {
     static final RowKind HISTORY_ENDS = new RowKind(71);
     /** The description of each gap, by its hash; empty once an operator has discarded it. */
     static final RowKind GAPS = new RowKind(72);
+    /** An empty row for each erased entity whose messages other groups may still have, by its id. */
+    static final RowKind ERASING = new RowKind(73);
 
     final Slices slices;
     private final Rows rows;
     private final List<RowsChanged.Change> changes = new ArrayList<>(3);
+    private Impact impact = Impact.NONE;
+    private String erasureId = "";
 
     private long history;
     private long lastSent;
@@ -70,10 +75,25 @@ public final class MessageTable {
 
     /** Returns the event that makes the changes. Called once. */
     RowsChanged toEvent() {
-        if (!changes.isEmpty()) {
+        if (!changes.isEmpty() || impact != Impact.NONE) {
             writeCounters();
         }
-        return new RowsChanged(changes);
+        return new RowsChanged(changes, impact, erasureId);
+    }
+
+    /** Makes the event start a purge. */
+    void purge(Impact ofEvent, String id) {
+        impact = ofEvent;
+        erasureId = id;
+    }
+
+    /** Returns the names that this group has exchanged messages with. */
+    List<String> peers() {
+        return Stream.concat(all(ACCEPTED), all(ACKNOWLEDGED))
+                .map(row -> row.key().bytes())
+                .map(key -> new String(key, Short.BYTES, key.length - Short.BYTES - Long.BYTES, UTF_8))
+                .distinct()
+                .toList();
     }
 
     private void writeCounters() {
@@ -252,7 +272,7 @@ public final class MessageTable {
                 child.set(child.key(PARKED, numberOf(row)), parent.get(PARKED, numberOf(row)));
             }
         }
-        Stream.of(ACCEPTED, ACKNOWLEDGED, HISTORY_ENDS)
+        Stream.of(ACCEPTED, ACKNOWLEDGED, HISTORY_ENDS, ERASING)
                 .flatMap(parent::all)
                 .forEach(row -> child.set(inChild.apply(row.key()), row.value()));
         parent.all(GAPS).forEach(row -> child.set(inChild.apply(row.key()), new byte[0])); // The parent reports them.

@@ -10,6 +10,7 @@ import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactories;
+import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.idempotency.IdempotentStateMachine;
@@ -32,6 +33,7 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
 
     private final StateMachineContext context;
     private final Setup setup;
+    private final EffectFactory<Object, Object> effects = EffectFactories.instance();
     private Lineage lineage = Lineage.UNKNOWN;
     /** The command that was handled last. */
     private @Nullable Object current;
@@ -77,7 +79,7 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
         if (erased == null) {
             leader().onEvents(table, effect, null);
         } else {
-            leader().administration.erase(table, erased);
+            leader().eraser.erase(table, erased);
         }
         return complete(state, table, command, effect);
     }
@@ -89,7 +91,7 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
             effect = leader().onNext(table, next, message -> super.handle(state, message));
         } else if (command instanceof MessagingContext.Task task) {
             task.action().accept(table);
-            effect = EffectFactories.instance().none();
+            effect = effects.none();
         } else {
             effect = leader().onRequest(state, table, (MessageCommand) command);
         }
@@ -116,11 +118,20 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
     @Override
     public Effect<Object, Object> read(Object state, Object command) {
         if (command instanceof MessageCommand.GetStatus query) {
-            return EffectFactories.instance()
-                    .reply(
-                            query.replyTo(),
-                            MessageAdministration.statusOf(
-                                    tableOf(state), context.clock().getAsLong(), List.of()));
+            return effects.reply(
+                    query.replyTo(),
+                    MessageAdministration.statusOf(
+                            tableOf(state), context.clock().getAsLong(), List.of()));
+        } else if (command instanceof MessageCommand.GetRoutes query) {
+            return effects.reply(
+                    query.replyTo(),
+                    new MessageCommand.Routes(host.routesOf(state, setup.group().value())));
+        } else if (command instanceof MessageCommand.GetPeers query) {
+            MessageTable table = tableOf(state);
+            return effects.reply(
+                    query.replyTo(),
+                    new MessageCommand.Peers(
+                            table.peers(), table.get(table.key(MessageTable.ERASING, query.erasedId(), 0)) != null));
         }
         Effect<Object, Object> effect = super.read(state, command);
         if (Barriers.sends(effect)) {
@@ -136,9 +147,15 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
         }
         String erased = host.erasedBy(command);
         // Any prerequisite returns the command to its mailbox.
-        return erased != null && leader().administration.delaysErasure(tableOf(state), erased)
+        return erased != null && leader().eraser.delaysErasure(tableOf(state), erased)
                 ? new MessagingContext.Task(table -> {})
                 : super.prerequisite(state, command);
+    }
+
+    /** A rejection during a dispute would make an erasure skip the peers. */
+    @Override
+    public boolean isRepair(Object command) {
+        return command instanceof MessageCommand.GetPeers || super.isRepair(command);
     }
 
     /** At the memory limit, a group accepts no messages, but handles those that it has. */

@@ -21,6 +21,7 @@ import org.uitto.entity.EntityErasure;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.MessageStatus.Kind;
 import org.uitto.replicated.MessageStatus.Problem;
 import org.uitto.replicated.ReplicationException;
@@ -269,7 +270,10 @@ class DurableMessagesTest {
         cluster.startAll();
         cluster.fails = note -> true;
         send("A/x", "absent", "quiet secret.");
-        send("A/other", "A/x", "quiet secret.");
+        for (String peer : List.of("A/other", "B/y", "solo")) {
+            send(peer, "A/x", "quiet secret.");
+            send("A/x", peer, "quiet secret.", "quiet secret.");
+        }
         runFor(2);
         assertTrue(hasSecret());
 
@@ -289,6 +293,23 @@ class DurableMessagesTest {
         send("A/x", "solo", "farewell");
         erase("A/x");
         assertReceived("A/x", "solo", "farewell");
+    }
+
+    @Test
+    void anErasureThatMissesAPeerIsNotComplete() {
+        cluster.startAll();
+        send("A/x", "B/y", "1");
+        cluster.awaitDelivery();
+        cluster.hosted.remove("B");
+        cluster.restartAll();
+        cluster.awaitDelivery();
+        EntityErasure erasure = cluster.type("A").erasure();
+
+        assertThrows(CompletionException.class, () -> cluster.join(erasure.erase(Peer.keyOf("A"), "x", TIMEOUT)));
+
+        runFor(5);
+        ErasureStatus status = cluster.join(erasure.status(Peer.keyOf("A"), "x", TIMEOUT));
+        assertTrue(status.outstanding().toString().contains("erase it again"), status::toString);
     }
 
     private void erase(String address) {

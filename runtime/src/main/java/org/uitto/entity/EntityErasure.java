@@ -98,8 +98,7 @@ public final class EntityErasure {
 
     private MessageErasure messagesOf(
             EntityTypeKey<?> typeKey, List<String> owners, String entityId, Supplier<Duration> remaining) {
-        return new MessageErasure(
-                system, node::ref, typeKey.group(), owners.get(owners.size() - 1), entityId, remaining);
+        return new MessageErasure(system, node::ref, typeKey.group(), owners, entityId, remaining);
     }
 
     private CompletionStage<Done> eraseIn(
@@ -153,13 +152,13 @@ public final class EntityErasure {
                                             .map(CompletableFuture::join)
                                             .toList(),
                                     entityId.isPresent()))
-                            .thenCompose(own -> entityId.isEmpty() || !own.isErased()
+                            .thenCompose(own -> !own.isErased()
                                     ? CompletableFuture.completedFuture(own)
-                                    : messagesOf(typeKey, groups, entityId.get(), () -> perRound)
+                                    : messagesOf(typeKey, groups, entityId.orElse(""), () -> perRound)
                                             .extend(
                                                     own,
-                                                    (peer, id) -> node.operations()
-                                                            .erasureStatus(peer, Optional.of(id), perRound)));
+                                                    (peer, id) ->
+                                                            node.operations().erasureStatus(peer, id, perRound)));
                 }));
     }
 

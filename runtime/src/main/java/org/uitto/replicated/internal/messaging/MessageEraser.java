@@ -58,11 +58,11 @@ final class MessageEraser {
     }
 
     /** Removes the messages of an entity of this group. */
-    void erase(MessageTable table, String entityId) {
+    void erase(MessageTable table, String entityId, int slice) {
         delayed.remove(entityId);
         remove(table, table.messagesOf(party -> party.entityId().equals(entityId)));
         if (!table.peers().isEmpty()) {
-            table.set(table.key(MessageTable.ERASING, entityId, 0), new byte[0]);
+            table.set(table.key(MessageTable.ERASING, entityId, slice), new byte[0]);
         }
     }
 

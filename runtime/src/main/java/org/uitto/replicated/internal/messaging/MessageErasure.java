@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -27,14 +28,15 @@ import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
  * The client's part of erasing an entity's messages from the groups that its own has exchanged messages with.
  *
  * @param name that of the first group of the entity's type
- * @param owner the entity's group
+ * @param owners the groups that own or have owned the entity, oldest first
+ * @param entityId empty for the status of all erasures in these groups
  * @param remaining the time that is left
  */
 public record MessageErasure(
         ActorSystem<?> system,
         Function<String, ActorRef<Object>> proxies,
         String name,
-        String owner,
+        List<String> owners,
         String entityId,
         Supplier<Duration> remaining) {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -52,7 +54,9 @@ public record MessageErasure(
                 : inEachGroup(peers, this::eraseIn)
                         .thenCompose(replies -> replies.contains(false)
                                 ? retry()
-                                : ask(owner, replyTo -> new MessageCommand.CopiesErased(entityId, replyTo))));
+                                : ask(
+                                        owners.get(owners.size() - 1),
+                                        replyTo -> new MessageCommand.CopiesErased(entityId, replyTo))));
     }
 
     private CompletionStage<Boolean> eraseIn(Route route) {
@@ -75,16 +79,20 @@ public record MessageErasure(
      * @param statusOf queries an erasure by group and id
      */
     public CompletionStage<ErasureStatus> extend(
-            ErasureStatus own, BiFunction<String, String, CompletionStage<ErasureStatus>> statusOf) {
+            ErasureStatus own, BiFunction<String, Optional<String>, CompletionStage<ErasureStatus>> statusOf) {
         ErasureStatus interrupted = new ErasureStatus(
                 true,
                 List.of(new ErasureStatus.Outstanding(
-                        owner,
+                        name,
                         "all",
                         "the erasure has not reached all groups that may have its messages; erase it again")));
         return peers().thenCompose(peers -> peers.isErasing()
                         ? completedFuture(List.of(interrupted))
-                        : inEachGroup(peers, route -> statusOf.apply(route.group(), idInPeers(name, entityId))))
+                        : inEachGroup(
+                                peers,
+                                route -> statusOf.apply(
+                                        route.group(),
+                                        Optional.of(idInPeers(name, entityId)).filter(id -> !entityId.isEmpty()))))
                 .thenApply(others -> new ErasureStatus(
                         own.isErased(),
                         Stream.concat(Stream.of(own), others.stream())
@@ -93,8 +101,18 @@ public record MessageErasure(
                                 .toList()));
     }
 
-    /** A node of an earlier release rejects the read, and its group has no messages. */
     private CompletionStage<MessageCommand.Peers> peers() {
+        return concat(owners.stream().map(owner -> peersOf(owner).thenApply(peers -> List.of(peers))))
+                .thenApply(all -> new MessageCommand.Peers(
+                        all.stream()
+                                .flatMap(peers -> peers.names().stream())
+                                .distinct()
+                                .toList(),
+                        all.stream().anyMatch(MessageCommand.Peers::isErasing)));
+    }
+
+    /** A node of an earlier release rejects the read, and its group has no messages. */
+    private CompletionStage<MessageCommand.Peers> peersOf(String owner) {
         return this.<MessageCommand.Peers>read(owner, replyTo -> new MessageCommand.GetPeers(entityId, replyTo))
                 .exceptionallyCompose(failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected
                         ? completedFuture(new MessageCommand.Peers(List.of(), false))

@@ -97,7 +97,7 @@ final class MessageHandler {
         } else if (command instanceof MessageCommand.EraseCopies request) {
             return effects.reply(request.replyTo(), eraseCopies(state, table, request));
         } else if (command instanceof MessageCommand.CopiesErased done) {
-            table.set(table.key(MessageTable.ERASING, done.erasedId(), 0), null);
+            table.erasing(done.erasedId()).forEach(row -> table.set(row.key(), null));
             return effects.reply(done.replyTo(), true);
         } else if (command instanceof MessageCommand.Pause pause) {
             relay.pause(pause.id(), Duration.ofMillis(pause.millis()));

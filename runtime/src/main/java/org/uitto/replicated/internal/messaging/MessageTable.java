@@ -44,7 +44,7 @@ public final class MessageTable {
     static final RowKind HISTORY_ENDS = new RowKind(71);
     /** The description of each gap, by its hash; empty once an operator has discarded it. */
     static final RowKind GAPS = new RowKind(72);
-    /** An empty row for each erased entity whose messages other groups may still have, by its id. */
+    /** An empty row for each erased entity whose messages other groups may still have, by its id and slice. */
     static final RowKind ERASING = new RowKind(73);
 
     final Slices slices;
@@ -85,6 +85,11 @@ public final class MessageTable {
     void purge(Impact ofEvent, String id) {
         impact = ofEvent;
         erasureId = id;
+    }
+
+    /** @param entityId empty for all entities */
+    Stream<Row> erasing(String entityId) {
+        return entityId.isEmpty() ? all(ERASING) : named(ERASING, entityId);
     }
 
     /** Returns the names that this group has exchanged messages with. */
@@ -272,10 +277,14 @@ public final class MessageTable {
                 child.set(child.key(PARKED, numberOf(row)), parent.get(PARKED, numberOf(row)));
             }
         }
-        Stream.of(ACCEPTED, ACKNOWLEDGED, HISTORY_ENDS, ERASING)
+        Stream.of(ACCEPTED, ACKNOWLEDGED, HISTORY_ENDS)
                 .flatMap(parent::all)
                 .forEach(row -> child.set(inChild.apply(row.key()), row.value()));
         parent.all(GAPS).forEach(row -> child.set(inChild.apply(row.key()), new byte[0])); // The parent reports them.
+        parent.all(ERASING).filter(row -> moved.contains((int) numberOf(row))).forEach(row -> {
+            parent.set(row.key(), null);
+            child.set(inChild.apply(row.key()), row.value());
+        });
         child.history = parent.history;
         child.lastSent = parent.lastSent;
         child.lastAccepted = parent.lastAccepted;

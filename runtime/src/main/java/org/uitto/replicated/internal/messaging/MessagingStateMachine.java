@@ -79,7 +79,7 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
         if (erased == null) {
             leader().onEvents(table, effect, null);
         } else {
-            leader().eraser.erase(table, erased);
+            leader().eraser.erase(table, erased, host.sliceOf(erased));
         }
         return complete(state, table, command, effect);
     }
@@ -131,7 +131,8 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
             return effects.reply(
                     query.replyTo(),
                     new MessageCommand.Peers(
-                            table.peers(), table.get(table.key(MessageTable.ERASING, query.erasedId(), 0)) != null));
+                            table.peers(),
+                            table.erasing(query.erasedId()).findAny().isPresent()));
         }
         Effect<Object, Object> effect = super.read(state, command);
         if (Barriers.sends(effect)) {

@@ -310,6 +310,7 @@ class DurableMessagesTest {
         runFor(5);
         ErasureStatus status = cluster.join(erasure.status(Peer.keyOf("A"), "x", TIMEOUT));
         assertTrue(status.outstanding().toString().contains("erase it again"), status::toString);
+        assertFalse(cluster.join(erasure.status(Peer.keyOf("A"), TIMEOUT)).isComplete());
     }
 
     private void erase(String address) {

@@ -44,6 +44,20 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} has {{ $value }} groups that conflict with another group of the same name. Writes may be lost.
 
+      - alert: UittoMessagesDelayed
+        expr: uitto_messages_oldest_seconds > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A durable message on node {{ $labels.node }} has been pending for more than 5 minutes.
+
+      - alert: UittoMessageGap
+        expr: uitto_messages_gaps > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A group that node {{ $labels.node }} leads has a gap in its durable messages.
+
       - alert: UittoEntityFailed
         expr: uitto_entity_failed > 0
         for: 1m

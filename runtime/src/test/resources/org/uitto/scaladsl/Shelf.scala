@@ -115,6 +115,9 @@ object Shelf {
     Effect.none.thenRun(_ => replyTo ! 0),
     Effect.none.thenRun(state => replyTo ! state.size),
     Effect.none.thenReply(replyTo)(_.size),
+    Effect.persist(Added(1)).thenSend(EntityTypeKey[Command]("Shelf"), "other", Expire).thenReply(replyTo)(_.size),
+    Effect.persist(Added(1)).thenSend(classOf[Command], "shelf", Expire),
+    Effect.none.thenSend(EntityTypeKey[Command]("Shelf"), "other", Expire),
     Effect.none[Event, State].thenRun((state: State) => replyTo ! state.size).thenStop(),
     Effect.stop().thenReply(replyTo)(_ => 0),
     Effect.reply(replyTo)(0))

@@ -42,6 +42,7 @@ class MainTest {
                 "top",
                 "transfer",
                 "snapshot",
+                "messages",
                 "erase",
                 "rebuild",
                 "entity",

@@ -82,6 +82,7 @@ class OperateTest {
                         "top",
                         "transfer",
                         "snapshot",
+                        "messages",
                         "erase",
                         "rebuild",
                         "entity",

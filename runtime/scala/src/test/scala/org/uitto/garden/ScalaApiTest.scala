@@ -62,6 +62,8 @@ object Garden {
   }
 
   // These only have to compile.
+  def passOn(ref: EntityRef[Command], replyTo: ActorRef[Int]): ReplyEffect[Event, State] =
+    Effect.persist(Harvested).thenSend(ref, Idle).thenSend(ref.typeKey, "next", Hire).thenReply(replyTo)(_ => 1)
   def orNone(name: Option[String]): Effect[Event, State] = name.map(n => Effect.persist[Planted, State](Planted(n))).getOrElse(Effect.none)
   def inferred(replyTo: ActorRef[Int]): ReplyEffect[Event, State] = Effect.persist(Harvested).thenReply(replyTo)(_.size)
   def narrow(ref: EntityRef[Command]): EntityRef[Order] = ref

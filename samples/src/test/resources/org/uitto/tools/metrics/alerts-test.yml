@@ -158,6 +158,23 @@ tests:
           - exp_labels: { severity: warning, cluster: one, node: a }
             exp_annotations: { summary: The p99 fsync latency on node a is above 100 ms. }
 
+  - name: Durable messages are delayed and have a gap
+    interval: 15s
+    input_series:
+      - { series: 'uitto_messages_oldest_seconds{cluster="one",node="a"}', values: '301x40' }
+      - { series: 'uitto_messages_gaps{cluster="one",node="a"}', values: '1x40' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: UittoMessagesDelayed
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one, node: a }
+            exp_annotations: { summary: A durable message on node a has been pending for more than 5 minutes. }
+      - eval_time: 2m
+        alertname: UittoMessageGap
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one, node: a }
+            exp_annotations: { summary: A group that node a leads has a gap in its durable messages. }
+
   - name: An entity has failed
     interval: 15s
     input_series:

@@ -28,7 +28,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /**
  * Checks that each peer has received exactly what each other one has sent it, in order, after crashes, partitions, restarts of all nodes,
- * splits, moves and failing handlers. {@code -Duitto.messages.seeds} and {@code -Duitto.messages.first-seed} choose the seeds of the longer test.
+ * splits, moves and failing handlers. {@code -Duitto.messages.seeds} and {@code -Duitto.messages.first-seed} choose the seeds.
  */
 class MessageSimulationTest {
     private static final SimulationConfig CONFIG =
@@ -45,14 +45,9 @@ class MessageSimulationTest {
     private static final int STEPS = 80;
 
     @Test
-    void deliversExactlyOnceAndInOrder() {
-        run(1, 1);
-    }
-
-    @Test
     @Tag("thorough")
-    void deliversWithMoreSeeds() {
-        run(Long.getLong("uitto.messages.first-seed", 2), Long.getLong("uitto.messages.seeds", 20));
+    void deliversExactlyOnceAndInOrder() {
+        run(Long.getLong("uitto.messages.first-seed", 1), Long.getLong("uitto.messages.seeds", 20));
     }
 
     private static void run(long firstSeed, long count) {

@@ -5,6 +5,7 @@ import org.uitto.tools.journal.JournalCommand;
 import org.uitto.tools.operations.BackupCommand;
 import org.uitto.tools.operations.BalanceCommand;
 import org.uitto.tools.operations.EraseCommand;
+import org.uitto.tools.operations.MessagesCommand;
 import org.uitto.tools.operations.GroupsCommand;
 import org.uitto.tools.operations.MembersCommand;
 import org.uitto.tools.operations.NodesCommand;
@@ -54,6 +55,7 @@ public final class OperatorCommand extends RootCommand {
                 .task("Manage entities")
                 .add("entity", ShowEntityCommand.class, "Print the state or the events of an entity")
                 .add("rebuild", RebuildCommand.class, "Recompute the states of entities from their events")
+                .add("erase", MessagesCommand.class, "Messages an entity from all disks")
                 .add("erase", EraseCommand.class, "Erase an entity from all disks")
                 .add("split", SplitCommand.class, "Split a group of entities")
                 .task("Back up and recover")

@@ -7,6 +7,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -142,9 +143,19 @@ public final class StoredValue {
 
     /** Reads the result of {@link #toBytes}. */
     public static StoredValue ofBytes(byte[] bytes, KryoCodec codec) {
+        return ofBytes(bytes, new ShapeReader(codec.schemas()));
+    }
+
+    /** Returns a reader of the results of {@link #toBytes} that parses recurring schemas only once. Not thread-safe. */
+    public static Function<byte[], StoredValue> reader(KryoCodec codec) {
+        ShapeReader shapes = new ShapeReader(codec.schemas());
+        return bytes -> ofBytes(bytes, shapes);
+    }
+
+    private static StoredValue ofBytes(byte[] bytes, ShapeReader shapes) {
         Input input = new Input(bytes);
         byte[] schemas = input.readBytes(input.readVarInt(true));
-        return ofRemaining(input, new ShapeReader(codec.schemas()).read(schemas, 0, schemas.length));
+        return ofRemaining(input, shapes.read(schemas, 0, schemas.length));
     }
 
     private static void writeWithLength(Output output, byte[] bytes) {

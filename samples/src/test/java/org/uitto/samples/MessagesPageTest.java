@@ -39,8 +39,10 @@ class MessagesPageTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SETTINGS = """
         uitto.kryo.registrations {
-          "org.uitto.samples.MessagesPageTest$Order" { Place = 5001, Reserved = 5002, TimedOut = 5003, GetPhase = 5004, State = 5005, Phase = 5006 }
-          "org.uitto.samples.MessagesPageTest$Stock" { Reserve = 5011, Release = 5012, Count = 5013 }
+          "org.uitto.samples.MessagesPageTest$Order$Command" { Place = 5001, Reserved = 5002, TimedOut = 5003, GetPhase = 5004 }
+          "org.uitto.samples.MessagesPageTest$Order$State" = 5005
+          "org.uitto.samples.MessagesPageTest$Order$Phase" = 5006
+          "org.uitto.samples.MessagesPageTest$Stock$Command" { Reserve = 5011, Release = 5012, Count = 5013 }
         }
         uitto.messages.max-attempts = 2
         """;

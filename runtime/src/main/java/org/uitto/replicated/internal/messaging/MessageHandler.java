@@ -38,6 +38,7 @@ final class MessageHandler {
     private final RowHost host;
     private final Supplier<Lineage> lineage;
     private final Relay relay;
+    private final Function<byte[], StoredValue> payloads;
     private final MessageAdministration administration;
     private final RoundTripCheck roundTrips;
     private final Runnable unregister;
@@ -57,6 +58,7 @@ final class MessageHandler {
         this.administration = new MessageAdministration(context, relay, dispatcher);
         this.eraser = new MessageEraser(context, dispatcher);
         this.roundTrips = new RoundTripCheck("message", context.machine.system(), true, context.machine.clock());
+        this.payloads = StoredValue.reader(context.codec);
         this.unregister = MessageBacklogs.register(
                 context.machine.system(),
                 context.group(),
@@ -163,7 +165,7 @@ final class MessageHandler {
 
     private Object decode(Message message) {
         try {
-            return StoredValue.ofBytes(message.payload(), context.codec).value(context.codec);
+            return payloads.apply(message.payload()).value(context.codec);
         } catch (KryoSerializationException e) {
             throw new IllegalStateException("Cannot read a durable message: " + e.getMessage(), e);
         }

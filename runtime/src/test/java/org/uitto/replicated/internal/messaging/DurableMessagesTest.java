@@ -37,7 +37,7 @@ class DurableMessagesTest {
         """);
     private static final String A = "entities-A";
 
-    private final PeerCluster cluster = new PeerCluster(World.ofSeed(1), CONFIG, 3);
+    final PeerCluster cluster = new PeerCluster(World.ofSeed(1), CONFIG, 3);
 
     private void send(String from, String to, String... texts) {
         cluster.<Integer>join(
@@ -273,6 +273,7 @@ class DurableMessagesTest {
         for (String peer : List.of("A/other", "B/y", "solo")) {
             send(peer, "A/x", "quiet secret.");
             send("A/x", peer, "quiet secret.", "quiet secret.");
+            runFor(1);
         }
         runFor(2);
         assertTrue(hasSecret());

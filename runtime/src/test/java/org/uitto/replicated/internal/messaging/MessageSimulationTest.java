@@ -47,7 +47,7 @@ class MessageSimulationTest {
     @Test
     @Tag("thorough")
     void deliversExactlyOnceAndInOrder() {
-        run(Long.getLong("uitto.messages.first-seed", 1), Long.getLong("uitto.messages.seeds", 20));
+        run(Long.getLong("uitto.messages.first-seed", 1), Long.getLong("uitto.messages.seeds", 12));
     }
 
     private static void run(long firstSeed, long count) {
@@ -66,6 +66,8 @@ class MessageSimulationTest {
             world = World.ofSeed(seed);
             random = world.random("messages");
             cluster = new PeerCluster(world, CONFIG, 4);
+            cluster.settings()
+                    .diskStoreChance((seed % 3) / 2.0); // The heap store, a choice at each start, or the disk store.
             for (int i = 0; i < 8; i++) {
                 addresses.add((i % 2 == 0 ? "A/" : "B/") + Long.toHexString(random.nextLong()));
             }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -13,27 +14,30 @@ import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityRef;
+import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.metrics.UittoMetrics;
@@ -78,10 +82,15 @@ class MessagesOnNodesTest {
         }
     }
 
+    @TempDir
+    private static Path folder = Path.of("");
+
     private final LoopbackCluster cluster = new LoopbackCluster(
-            Peer.REGISTRATIONS.withFallback(
-                    ConfigFactory.parseString(
-                            "uitto { messages.max-attempts = 1, metrics.interval = 100 ms, log.journal = pekko.persistence.journal.inmem }")),
+            Peer.REGISTRATIONS.withFallback(ConfigFactory.parseString(
+                    "uitto { messages.max-attempts = 1, metrics.interval = 100 ms, log.journal = pekko.persistence.journal.inmem }\n"
+                            + "uitto.log.snapshot-store = uitto.snapshot-store\nuitto.snapshot-store.directory = "
+                            + ConfigUtil.quoteString(
+                                    folder.resolve(UUID.randomUUID().toString()).toString()))),
             "a");
     private final ActorSystem<Void> system = cluster.startNode("a");
     private final Raft raft = Raft.get(system);

@@ -42,7 +42,7 @@ class MessagesPageTest {
           "org.uitto.samples.MessagesPageTest$Order$Command" { Place = 5001, Reserved = 5002, TimedOut = 5003, GetPhase = 5004 }
           "org.uitto.samples.MessagesPageTest$Order$State" = 5005
           "org.uitto.samples.MessagesPageTest$Order$Phase" = 5006
-          "org.uitto.samples.MessagesPageTest$Stock$Command" { Reserve = 5011, Release = 5012, Count = 5013 }
+          "org.uitto.samples.MessagesPageTest$Stock$Request" { Reserve = 5011, Release = 5012, Count = 5013 }
         }
         uitto.messages.max-attempts = 2
         """;
@@ -117,16 +117,16 @@ class MessagesPageTest {
     }
 
     /** Counts the reservations of an item. */
-    static final class Stock extends ReplicatedBehavior<Stock.Command, Integer, Integer> {
-        static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Stock");
+    static final class Stock extends ReplicatedBehavior<Stock.Request, Integer, Integer> {
+        static final EntityTypeKey<Request> KEY = EntityTypeKey.create(Request.class, "Stock");
 
-        sealed interface Command extends KryoSerializable {}
+        sealed interface Request extends KryoSerializable {}
 
-        record Reserve(String order) implements Command {}
+        record Reserve(String order) implements Request {}
 
-        record Release(String order) implements Command {}
+        record Release(String order) implements Request {}
 
-        record Count(ActorRef<Integer> replyTo) implements Command {}
+        record Count(ActorRef<Integer> replyTo) implements Request {}
 
         private final AtomicBoolean isBroken;
 
@@ -140,7 +140,7 @@ class MessagesPageTest {
         }
 
         @Override
-        protected CommandHandler<Command, Integer, Integer> commandHandler() {
+        protected CommandHandler<Request, Integer, Integer> commandHandler() {
             return (reserved, command) -> {
                 if (isBroken.get()) {
                     throw new IllegalStateException("A bug");

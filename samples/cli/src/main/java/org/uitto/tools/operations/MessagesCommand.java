@@ -22,18 +22,32 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code messages}: lists, retries and discards durable messages. */
-@Command(name = "messages", description = "Lists the backlog of durable messages and what delays them, or retries or discards parked messages.")
+@Command(
+        name = "messages",
+        description =
+                "Lists the backlog of durable messages and what delays them, or retries or discards parked messages.")
 public final class MessagesCommand extends ClusterCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "list (the default), retry or discard.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "ACTION",
+            description = "list (the default), retry or discard.")
     private String action = "list";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "GROUP", description = "The group. Default for list: all.")
     private @Nullable String group;
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "ID", description = "An id from the list. Default: all parked messages of the group.")
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "An id from the list. Default: all parked messages of the group.")
     private @Nullable String id;
 
-    @Option(names = "--limit", paramLabel = "N", description = "How many problems of each kind to list per group, up to 1,000. Default: 20.")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "How many problems of each kind to list per group, up to 1,000. Default: 20.")
     private int limit = 20;
 
     @Option(names = "--yes", description = "Discard. This cannot be undone.")
@@ -41,9 +55,11 @@ public final class MessagesCommand extends ClusterCommand {
 
     @Override
     public Integer call() {
-        boolean isValid = action.equals("list") ? id == null : List.of("retry", "discard").contains(action) && group != null;
+        boolean isValid =
+                action.equals("list") ? id == null : List.of("retry", "discard").contains(action) && group != null;
         if (!isValid) {
-            printError("Use \"messages [list [GROUP]]\", \"messages retry GROUP [ID]\" or \"messages discard GROUP [ID] --yes\".");
+            printError(
+                    "Use \"messages [list [GROUP]]\", \"messages retry GROUP [ID]\" or \"messages discard GROUP [ID] --yes\".");
             return ExitCode.USAGE;
         } else if (action.equals("discard") && !yes) {
             printError("A discarded message never takes effect. Nothing has changed; to discard, add --yes.");
@@ -62,12 +78,15 @@ public final class MessagesCommand extends ClusterCommand {
         ClusterView view = ClusterView.query(raft, cluster.timeout());
         Optional<String> missing = named.flatMap(view::notFoundMessage);
         if (missing.isPresent() || view.groups().isEmpty()) {
-            printError(missing.orElse("The nodes at " + raft.operations().contacts() + " do not respond, or host no group."));
+            printError(missing.orElse(
+                    "The nodes at " + raft.operations().contacts() + " do not respond, or host no group."));
             return ExitCode.FAILED;
         }
         DurableMessages messages = raft.operations().messages();
         Duration timeout = cluster.timeout().multipliedBy(3); // It finds the leader and opens a session first.
-        return action.equals("list") ? list(messages, named.isPresent() ? List.of(named.get()) : view.groups(), timeout) : resolve(messages, named.orElseThrow().value(), timeout);
+        return action.equals("list")
+                ? list(messages, named.isPresent() ? List.of(named.get()) : view.groups(), timeout)
+                : resolve(messages, named.orElseThrow().value(), timeout);
     }
 
     private int list(DurableMessages messages, Collection<GroupId> groups, Duration timeout) {
@@ -85,21 +104,43 @@ public final class MessagesCommand extends ClusterCommand {
     }
 
     private void print(String name, MessageStatus status) {
-        printText(name + ": " + (status.outboxCount() + status.inboxCount() == 0 ? "no pending messages"
-                : status.outboxCount() + " in the outbox, " + status.inboxCount() + " in the inbox (" + status.parkedCount() + " parked), the oldest sent " + status.oldestAge().toSeconds() + " s ago"));
+        printText(name + ": "
+                + (status.outboxCount() + status.inboxCount() == 0
+                        ? "no pending messages"
+                        : status.outboxCount() + " in the outbox, " + status.inboxCount() + " in the inbox ("
+                                + status.parkedCount() + " parked), the oldest sent "
+                                + status.oldestAge().toSeconds() + " s ago"));
         for (MessageStatus.Problem problem : status.problems()) {
-            String message = problem.kind() == MessageStatus.Kind.GAP ? "" : " " + problem.messageClass() + " from " + problem.sender() + " to " + problem.receiver();
+            String message = problem.kind() == MessageStatus.Kind.GAP
+                    ? ""
+                    : " " + problem.messageClass() + " from " + problem.sender() + " to " + problem.receiver();
             printText("  " + problem.id() + " " + kindOf(problem) + message + ": " + problem.error());
         }
-        printJson(() -> new JsonLine().put("group", name).put("outbox", status.outboxCount()).put("inbox", status.inboxCount()).put("parked", status.parkedCount())
-                .put("gaps", status.gapCount()).put("oldest_ms", status.oldestAge().toMillis()).put("problems", status.problems().stream().map(MessagesCommand::toJson).toList()));
+        printJson(() -> new JsonLine()
+                .put("group", name)
+                .put("outbox", status.outboxCount())
+                .put("inbox", status.inboxCount())
+                .put("parked", status.parkedCount())
+                .put("gaps", status.gapCount())
+                .put("oldest_ms", status.oldestAge().toMillis())
+                .put(
+                        "problems",
+                        status.problems().stream().map(MessagesCommand::toJson).toList()));
     }
 
     private static JsonLine toJson(MessageStatus.Problem problem) {
-        return new JsonLine().put("id", problem.id()).put("kind", kindOf(problem)).put("sender", problem.sender()).put("receiver", problem.receiver()).put("class", problem.messageClass()).put("error", problem.error());
+        return new JsonLine()
+                .put("id", problem.id())
+                .put("kind", kindOf(problem))
+                .put("sender", problem.sender())
+                .put("receiver", problem.receiver())
+                .put("class", problem.messageClass())
+                .put("error", problem.error());
     }
 
-    private static String kindOf(MessageStatus.Problem problem) { return problem.kind().name().toLowerCase(Locale.ROOT); }
+    private static String kindOf(MessageStatus.Problem problem) {
+        return problem.kind().name().toLowerCase(Locale.ROOT);
+    }
 
     private int resolve(DurableMessages messages, String name, Duration timeout) {
         boolean discards = action.equals("discard");
@@ -113,7 +154,8 @@ public final class MessagesCommand extends ClusterCommand {
             int count = reply.toCompletableFuture().join();
             printJson(() -> new JsonLine().put("group", name).put("count", count));
             if (count == 0 && id != null) {
-                printError(name + " has nothing to " + action + " with the id " + id + ". Run \"messages\" for the ids; only those that start with in- can be retried.");
+                printError(name + " has nothing to " + action + " with the id " + id
+                        + ". Run \"messages\" for the ids; only those that start with in- can be retried.");
                 return ExitCode.FAILED;
             }
             printText(name + ": " + count + (discards ? " discarded" : " retried"));

@@ -55,7 +55,7 @@ public final class OperatorCommand extends RootCommand {
                 .task("Manage entities")
                 .add("entity", ShowEntityCommand.class, "Print the state or the events of an entity")
                 .add("rebuild", RebuildCommand.class, "Recompute the states of entities from their events")
-                .add("erase", MessagesCommand.class, "Messages an entity from all disks")
+                .add("messages", MessagesCommand.class, "List, retry or discard durable messages")
                 .add("erase", EraseCommand.class, "Erase an entity from all disks")
                 .add("split", SplitCommand.class, "Split a group of entities")
                 .task("Back up and recover")

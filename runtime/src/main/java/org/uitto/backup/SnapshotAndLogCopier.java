@@ -292,10 +292,19 @@ final class SnapshotAndLogCopier {
                 throttle(startNanos);
             }
         }
-        prefix.manifest()
-                .map(SnapshotManifest::ofBytes)
-                .ifPresent(manifest ->
-                        writer.addFileOwner(new SnapshotFileCopier.Owner(group, source.contact(), snapshot, manifest)));
-        return true;
+        return prefix.manifest().isEmpty()
+                || leaseFiles(
+                        writer,
+                        source,
+                        snapshot,
+                        SnapshotManifest.ofBytes(prefix.manifest().get()));
+    }
+
+    /** Returns false if the files are gone, because the snapshot was replaced before its first byte was read. */
+    private boolean leaseFiles(BackupWriter writer, Source source, SnapshotInfo snapshot, SnapshotManifest manifest)
+            throws IOException {
+        writer.addFileOwner(new SnapshotFileCopier.Owner(group, source.contact(), snapshot, manifest));
+        long lastOffset = snapshot.lengthBytes() + manifest.sizeBytes() - 1;
+        return fetchChunk(source, BackupLayout.ofSnapshot(snapshot), lastOffset).bytes().length > 0;
     }
 }

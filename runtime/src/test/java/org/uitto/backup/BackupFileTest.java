@@ -30,6 +30,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.SnapshotInfo;
+import org.uitto.store.internal.StoreFile;
 
 /** Tests the stable format of backup files, and the rejection of invalid ones. */
 class BackupFileTest {
@@ -223,6 +224,21 @@ class BackupFileTest {
             writer.finish(List.of());
 
             assertTrue(Files.readString(Path.of("/proc/locks")).contains(inode));
+        }
+    }
+
+    @Test
+    void rejectsASnapshotFileThatDoesNotMatchItsChecksum() throws IOException {
+        try (BackupWriter writer = BackupWriter.create(
+                folder.resolve("backup"), new BackupLabel(1, "test", Instant.EPOCH, Optional.empty()))) {
+            writer.record(
+                    BackupFormat.FILE,
+                    new GroupFile(new GroupId("one"), new StoreFile("1.sst", STATE.length, 7)).toBytes());
+            writer.record(BackupFormat.FILE_CHUNK, STATE);
+
+            assertTrue(assertThrows(UnusableBackupException.class, () -> writer.finish(List.of()))
+                    .toString()
+                    .contains("snapshot file does not match"));
         }
     }
 }

@@ -100,6 +100,10 @@ final class SnapshotCoordinator {
 
     /** Fetches a snapshot that this node needs for its state but not for its log. */
     void fetchState(ReplaceState request) {
+        if (!log.contains(request.snapshot().position())) {
+            return; // It could not be used. Entries or a snapshot from the leader come first.
+        }
+
         replacements.add(request.snapshot());
         setup.folders().distrustLocalFiles();
         tell(new SnapshotStorage.Fetch(request.snapshot(), request.source()));

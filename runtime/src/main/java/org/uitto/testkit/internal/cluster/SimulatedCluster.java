@@ -12,6 +12,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -25,6 +26,7 @@ import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
+import org.uitto.testkit.internal.invariants.SnapshotFileInvariants;
 
 /** Production nodes and clients on simulated machines, disks and network. A subclass chooses what the nodes host, and adds checks for it. */
 public class SimulatedCluster {
@@ -168,7 +170,9 @@ public class SimulatedCluster {
             List<RoleObserver> observers) {
         ObservedReplica replica = new ObservedReplica(process, invariants.map(checker -> checker.watch(process.id())));
         replicas.computeIfAbsent(group, first -> new TreeMap<>()).put(process.id(), replica);
-        return replica.instrumentation(observers);
+        RoleObserver files = new SnapshotFileInvariants(world, process.id(), group, process::isAlive);
+        return replica.instrumentation(
+                Stream.concat(Stream.of(files), observers.stream()).toList());
     }
 
     /** Sets the time of day of {@code machine} to its monotonic time plus {@code offset}. */

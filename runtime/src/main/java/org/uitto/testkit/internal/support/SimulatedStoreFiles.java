@@ -84,6 +84,10 @@ public final class SimulatedStoreFiles implements StoreFiles {
         }
     }
 
+    public boolean isSynced(String folder) {
+        return below(unsynced, folder).isEmpty();
+    }
+
     public void crash(RandomGenerator random) {
         unsynced.forEach((path, durable) -> files.computeIfPresent(
                 path,

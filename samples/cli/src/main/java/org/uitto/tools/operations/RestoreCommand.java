@@ -106,12 +106,21 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         pipe.receive();
         BackupSummary summary = BackupSummary.of(pipe.file());
-        if (summary.groups().stream().anyMatch(group -> group.after().isPresent())) {
+        if (summary.label().before().isPresent() && needsBase(pipe.file())) {
             throw new SettingsRefused(
                     "Nothing was restored. An incremental backup can't be read from a pipe: save it in"
                             + " the folder of the earlier backups, and name that file.");
         }
         return new BackupChain(List.of(preview ? file : pipe.file()), List.of(summary));
+    }
+
+    /** Returns whether an intact backup, alone in its folder, lacks entries or snapshot files. */
+    private static boolean needsBase(Path backup) throws IOException {
+        try {
+            return BackupChain.endingWith(backup).files().size() > 1;
+        } catch (UnusableBackupException e) {
+            return true;
+        }
     }
 
     private int restore(@Nullable PipedBackupTempFile pipe) {

@@ -120,7 +120,8 @@ final class OperatorCommands implements Closeable {
                     system,
                     ConfigFactory.parseMap(settings)
                             .withFallback(system.settings().config()),
-                    BackupChain.endingWith(backup));
+                    BackupChain.endingWith(backup),
+                    cluster.world().disks().of(members.get(0))::storeFiles);
         } catch (IOException e) {
             throw new AssertionError("Failed to restore a backup: " + e.getMessage(), e);
         }

@@ -79,7 +79,7 @@ public final class Raft implements Extension {
                 adminClient,
                 new LeaderSearch(adminClient, proxies::contactsOf),
                 new DurableMessages(system, this::proxy),
-                new BackupClusterClient(environment, hosting, adminClient, proxies::contactsOf));
+                new BackupClusterClient(environment, hosting, adminClient, proxies::contactsOf, proxies::of));
         NodeMonitor.start(environment, hosting, nodes, operations.balancing());
     }
 

@@ -3,12 +3,14 @@ package org.uitto.backup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.backup.internal.Relays;
 import org.uitto.log.GroupId;
 
 /** The cluster operations that {@link Backups} depends on. */
@@ -28,6 +30,11 @@ public interface BackupCluster {
 
     /** Returns a commit index of {@code group} that covers everything acknowledged before this call. */
     CompletionStage<Long> committedIndex(GroupId group);
+
+    /** Returns the relays of durable messages; empty if the cluster has none. */
+    default Optional<Relays> relays() {
+        return Optional.empty();
+    }
 
     /** Reads the layout of an entity type. */
     default CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {

@@ -56,6 +56,12 @@ final class BackupFormat {
     /** The next chunk of that file. */
     static final byte FILE_CHUNK = 9;
 
+    /**
+     * Further entries of a group that has ended; see {@link ConsistentCut}. It may stand between the records of later groups. The length of a
+     * {@link GroupSectionHeader} (4 bytes), that header, and the entries as in {@link #ENTRIES}.
+     */
+    static final byte TAIL = 10;
+
     static final int RECORD_HEADER_BYTES = 5;
     static final int CHECKSUM_BYTES = 4;
 

@@ -22,6 +22,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupSummary.Contents;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.backup.EntityLayoutReader.Layout;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.platform.Platform;
@@ -77,7 +78,7 @@ final class BackupJob {
         }
     }
 
-    /** Starts over if a node fails while its files are being copied, because no other node has the same snapshot. */
+    /** Starts over if a node fails while its files are being copied, because no other node has the same snapshot, or if the cut fails. */
     private void writeGroupsAndFiles(BackupWriter writer, Collection<GroupId> groups, Optional<Contents> before)
             throws IOException {
         SnapshotFileCopier files = new SnapshotFileCopier(platform, backupCluster, request.timeout(), baseFiles);
@@ -86,8 +87,8 @@ final class BackupJob {
         try {
             for (int attempt = 1; ; attempt++) {
                 before.ifPresent(earlier -> reportMissingGroups(earlier, groups));
-                writeAll(writer, groups, before);
                 try {
+                    writeConsistently(writer, groups, before);
                     fullInstead.removeAll(files.copyAll(writer));
                     return;
                 } catch (UnusableBackupException e) {
@@ -128,6 +129,54 @@ final class BackupJob {
                     .forEach(group -> failed.put(
                             group.value(), "The base backup contains this group, but no responding node hosts it."));
         }
+    }
+
+    private void writeConsistently(BackupWriter writer, Collection<GroupId> groups, Optional<Contents> before)
+            throws IOException {
+        Optional<ConsistentCut> cut = backupCluster
+                .relays()
+                .map(relays ->
+                        new ConsistentCut(platform, backupCluster, relays, writer, request.timeout(), unresponsive));
+        try {
+            cut.ifPresent(pending -> writer.pollBeforeEachRecord(() -> pending.follow(groups)));
+            writeAll(writer, groups, before);
+            if (cut.isPresent()) {
+                cut.get().complete(() -> writeNewGroups(writer, before));
+            }
+        } finally {
+            writer.pollBeforeEachRecord(() -> {});
+        }
+    }
+
+    /** Implements {@link ConsistentCut.NewGroups}. */
+    private Object writeNewGroups(BackupWriter writer, Optional<Contents> before) throws IOException {
+        Map<String, Layout> layouts = new TreeMap<>();
+        Set<GroupId> all = new TreeSet<>(writer.ends().keySet());
+        if (request.actors().isEmpty()) {
+            all.addAll(discover(platform, backupCluster, request.timeout(), unresponsive)
+                    .groups());
+        }
+        for (GroupId group : List.copyOf(all)) {
+            String type = EntityTypeCopier.typeOf(group).orElse("");
+            if (!type.isEmpty() && !layouts.containsKey(type) && !failed.containsKey("entities-" + type)) {
+                Layout layout = new EntityTypeCopier(platform, type, () -> backupCluster.layoutOf(type)).stableLayout();
+                layouts.put(type, layout);
+                layout.groups().forEach(name -> all.add(new GroupId(name)));
+                layout.withoutSlices().forEach(name -> all.remove(new GroupId(name)));
+            }
+        }
+        all.removeAll(writer.ends().keySet());
+        for (GroupId group : all) {
+            if (!failed.containsKey(group.value())) {
+                write(
+                        writer,
+                        group,
+                        layouts.values().stream()
+                                .anyMatch(layout -> layout.splitOff().contains(group.value())),
+                        before);
+            }
+        }
+        return List.of(layouts, writer.ends().keySet());
     }
 
     /** Writes the groups, and records failures so that the other groups are still backed up. */
@@ -205,12 +254,12 @@ final class BackupJob {
     /** Retries until some node reports a group, or until the command timeout has passed. */
     private Discovery found() {
         long startNanos = platform.nanoTime();
-        Discovery found = discover(platform, backupCluster, request.timeout());
+        Discovery found = discover(platform, backupCluster, request.timeout(), Set.of());
         while (found.groups().isEmpty()
                 && platform.nanoTime() - startNanos
                         < backupCluster.discoveryTimeout().toNanos()) {
             platform.sleep(RETRY_INTERVAL);
-            found = discover(platform, backupCluster, request.timeout());
+            found = discover(platform, backupCluster, request.timeout(), Set.of());
         }
         return found;
     }
@@ -272,10 +321,11 @@ final class BackupJob {
     /**
      * Discovers all groups. Follows the member lists from node to node, because each group may have different members.
      */
-    private static Discovery discover(Platform platform, BackupCluster cluster, Duration timeout) {
+    private static Discovery discover(Platform platform, BackupCluster cluster, Duration timeout, Set<String> skipped) {
         Discovery found = new Discovery(new TreeSet<>(), new TreeSet<>());
-        Set<String> asked = new HashSet<>();
+        Set<String> asked = new HashSet<>(skipped);
         Set<String> next = new TreeSet<>(cluster.contacts());
+        next.removeAll(skipped);
         while (!next.isEmpty()) {
             Map<String, CompletableFuture<Optional<Map<GroupId, Set<String>>>>> replies = new TreeMap<>();
             next.forEach(contact -> replies.put(

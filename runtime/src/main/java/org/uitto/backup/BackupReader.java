@@ -2,6 +2,7 @@ package org.uitto.backup;
 
 import com.esotericsoftware.kryo.KryoException;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -41,6 +42,9 @@ final class BackupReader {
         default void chunk(byte[] bytes) throws IOException {}
 
         default void endOfGroup(LogPosition last) throws IOException {}
+
+        /** Receives further entries of a group that has ended. */
+        default void tail(GroupSectionHeader header, List<EntryBatch> batches) {}
 
         /** Receives the next page of the event history of the group that has ended last. */
         default void history(EventPage page) throws IOException {}
@@ -174,6 +178,7 @@ final class BackupReader {
                 }
             }
             case BackupFormat.ENTRIES -> visitor.entries(BackupLayout.toBatches(body));
+            case BackupFormat.TAIL -> tail(body);
             case BackupFormat.SNAPSHOT -> visitor.snapshot(BackupLayout.toSnapshot(body));
             case BackupFormat.CHUNK -> {
                 if (isInHistory) {
@@ -218,5 +223,12 @@ final class BackupReader {
             visitor.file(next);
         }
         return kind == BackupFormat.FILE;
+    }
+
+    private void tail(byte[] body) throws IOException {
+        DataInputStream parts = new DataInputStream(new ByteArrayInputStream(body));
+        visitor.tail(
+                GroupSectionHeader.ofBytes(parts.readNBytes(parts.readInt())),
+                BackupLayout.toBatches(parts.readAllBytes()));
     }
 }

@@ -189,6 +189,18 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                             entryBytes));
         }
 
+        @Override
+        public void tail(GroupSectionHeader header, List<EntryBatch> batches) {
+            for (EntryBatch batch : batches) {
+                GroupBackup known = groups.get(header.group().value());
+                if (known == null || batch.firstIndex() != known.last().index() + 1) {
+                    throw new IllegalArgumentException("an entry is missing in " + header.group() + ".");
+                }
+                groups.put(known.name(), known.extendedBy(batch));
+                endings.put(header.group(), new Ending(batch.last(), header.configuration()));
+            }
+        }
+
         private void check(boolean condition, String problem) {
             if (!condition) {
                 throw new IllegalArgumentException(problem + (group == null ? "" : " in " + group.group()) + ".");

@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
@@ -36,9 +38,18 @@ final class BackupWriter implements Closeable {
     private long records;
     private long syncedBytes;
     private int groups;
+    private TailSource tails = () -> {};
+
+    /** For each group in the file, the header that its next entries would have. */
+    private Map<GroupId, GroupSectionHeader> ends = new TreeMap<>();
 
     /** A position to which the file can be truncated. */
-    record Mark(long position, long records, int groups) {}
+    record Mark(long position, long records, int groups, Map<GroupId, GroupSectionHeader> ends) {}
+
+    /** Appends {@linkplain #tail tails} while another group is being written. */
+    interface TailSource {
+        void poll() throws IOException;
+    }
 
     private BackupWriter(PartialBackupFile file, BackupLabel label) {
         this.historyName = BackupFormat.historyName(label);
@@ -67,6 +78,9 @@ final class BackupWriter implements Closeable {
     }
 
     void record(byte kind, byte[] body) throws IOException {
+        if (kind != BackupFormat.TAIL) {
+            tails.poll();
+        }
         ByteBuffer buffer =
                 ByteBuffer.allocate(BackupFormat.RECORD_HEADER_BYTES + body.length + BackupFormat.CHECKSUM_BYTES);
         buffer.put(kind).putInt(body.length).put(body).putInt(BackupFormat.checksum(records, kind, body));
@@ -115,8 +129,34 @@ final class BackupWriter implements Closeable {
         return List.copyOf(fileOwners.values());
     }
 
+    void pollBeforeEachRecord(TailSource source) {
+        tails = source;
+    }
+
+    /** Records that the entries of the group with this header reach up to {@code last}. */
+    void setEnd(GroupSectionHeader header, LogPosition last) {
+        ends.put(header.group(), new GroupSectionHeader(header.group(), header.source(), last, header.configuration()));
+    }
+
+    Map<GroupId, GroupSectionHeader> ends() {
+        return new TreeMap<>(ends);
+    }
+
+    /** Appends the entries up to {@code last} to a group that has ended. */
+    void tail(GroupSectionHeader header, byte[] batches, LogPosition last) throws IOException {
+        byte[] start = header.toBytes();
+        record(
+                BackupFormat.TAIL,
+                ByteBuffer.allocate(Integer.BYTES + start.length + batches.length)
+                        .putInt(start.length)
+                        .put(start)
+                        .put(batches)
+                        .array());
+        setEnd(header, last);
+    }
+
     Mark mark() throws IOException {
-        return new Mark(channel.position(), records, groups);
+        return new Mark(channel.position(), records, groups, ends());
     }
 
     /** Discards everything written after {@code mark}. */
@@ -126,6 +166,7 @@ final class BackupWriter implements Closeable {
         records = mark.records();
         fileOwners.tailMap(records, false).clear();
         groups = mark.groups();
+        ends = new TreeMap<>(mark.ends());
         syncedBytes = Math.min(syncedBytes, mark.position());
     }
 

@@ -80,7 +80,7 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
     }
 
     /** Waits until every slice has an owner that is not about to change. */
-    private Layout stableLayout() throws UnusableBackupException {
+    Layout stableLayout() throws UnusableBackupException {
         long startNanos = platform.nanoTime();
         Layout layout = layout();
         while (layout.isChanging()) {

@@ -2,6 +2,7 @@ package org.uitto.backup;
 
 import java.util.Optional;
 import java.util.Set;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
 
 /**
@@ -24,4 +25,16 @@ public record GroupBackup(
         LogPosition last,
         long snapshotBytes,
         long entryCount,
-        long entryBytes) {}
+        long entryBytes) {
+    GroupBackup extendedBy(EntryBatch batch) {
+        return new GroupBackup(
+                name,
+                source,
+                voters,
+                after,
+                batch.last(),
+                snapshotBytes,
+                entryCount + batch.payloads().count(),
+                entryBytes + batch.lengthBytes());
+    }
+}

@@ -274,16 +274,32 @@ public final class Restore {
 
         @Override
         public void endOfGroup(LogPosition last) {
-            if (writer != null) {
+            if (writer != null && group != null) {
                 writer.endOfFile();
-                if (fileIndex == backup.files().size() - 1 && group != null) {
-                    writer.finish(choice.skipped());
-                    writers.remove(group);
-                    Optional<SnapshotManifest> manifest = writer.manifest();
-                    if (manifest.isPresent()) {
-                        manifests.put(group, manifest.get());
-                    }
-                }
+                finishIfComplete(group, writer, last);
+            }
+        }
+
+        @Override
+        public void tail(GroupSectionHeader header, List<EntryBatch> batches) {
+            RestoreWriter earlier = writers.get(header.group());
+            if (earlier != null && !batches.isEmpty()) {
+                earlier.addFormerConfiguration(header.configuration());
+                earlier.entries(batches);
+                earlier.endOfFile();
+                finishIfComplete(
+                        header.group(), earlier, batches.get(batches.size() - 1).last());
+            }
+        }
+
+        private void finishIfComplete(GroupId id, RestoreWriter written, LogPosition last) {
+            if (fileIndex == backup.files().size() - 1
+                    && backup.newest().stream()
+                            .anyMatch(newest -> newest.name().equals(id.value())
+                                    && newest.last().equals(last))) {
+                written.finish(choice.skipped());
+                writers.remove(id);
+                written.manifest().ifPresent(manifest -> manifests.put(id, manifest));
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -61,6 +62,9 @@ final class SnapshotAndLogCopier {
     private final Duration timeout;
     private final Set<String> unresponsive;
     private long lastKeepAliveNanos;
+
+    /** The addresses that have not replied to this copier. */
+    final Set<String> silent = ConcurrentHashMap.newKeySet();
 
     /** The intact replicas that replied when the source was chosen. */
     private List<Source> intact = List.of();
@@ -157,6 +161,9 @@ final class SnapshotAndLogCopier {
                                     .map(BackupLayout::toSnapshot)))
                     .handle((source, failure) -> {
                         OperatorRefusedException.reasonIn(failure).ifPresent(reason -> refusal = Optional.of(reason));
+                        if (source == null) {
+                            silent.add(contact);
+                        }
                         return Optional.ofNullable(source);
                     })
                     .toCompletableFuture());
@@ -221,6 +228,7 @@ final class SnapshotAndLogCopier {
             return false;
         }
         writer.endGroup(last.get());
+        writer.setEnd(label, last.get());
         if (snapshot.isPresent()) {
             List<Source> sources =
                     Stream.concat(Stream.of(source), intact.stream()).distinct().toList();
@@ -228,6 +236,31 @@ final class SnapshotAndLogCopier {
                     .copy(before.index(), page -> writer.history(label, page));
         }
         return true;
+    }
+
+    /** Appends the committed entries after {@code end}, at most up to {@code lastIndex}. Any replica that still has them can serve them. */
+    void extend(BackupWriter writer, GroupSectionHeader end, long lastIndex) throws IOException {
+        Source best = source(false, Optional.empty());
+        long target = Math.min(lastIndex, best.extent().commitIndex());
+        Source source = Stream.concat(Stream.of(best), intact.stream())
+                .filter(replica -> replica.extent().commitIndex() >= target
+                        && replica.extent().base().index() <= end.after().index())
+                .findFirst()
+                .orElse(best);
+        boolean isSameLog = reachesBackTo(source, end.after(), end.configuration());
+        for (LogPosition reached = end.after(); reached.index() < target; ) {
+            long next = reached.index() + 1;
+            Entries found = request(source, replyTo -> new GetEntries(group, next, target, replyTo));
+            List<EntryBatch> batches = BackupLayout.toBatches(found.batches());
+            if (!isSameLog || found.firstIndex() != next || batches.isEmpty()) {
+                throw new UnusableBackupException(
+                        "The log of " + group
+                                + " was compacted while other groups were being copied. Raise uitto.snapshot.retained-log-bytes, or run the backup when the write load is lower.");
+            }
+            GroupSectionHeader header = new GroupSectionHeader(group, end.source(), reached, source.configuration());
+            reached = batches.get(batches.size() - 1).last();
+            writer.tail(header, found.batches(), reached);
+        }
     }
 
     private Optional<EventPage> historyPage(Source source, long index) throws IOException {

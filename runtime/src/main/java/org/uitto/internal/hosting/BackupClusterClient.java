@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupCluster;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.KeeperMessage;
+import org.uitto.backup.internal.Relays;
 import org.uitto.backup.internal.RepeatedAsk;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.backup.internal.source.BackupSource;
@@ -44,6 +45,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     private final UittoSettings settings;
     private final LocalReplicaRunner hosting;
     private final AdminClient adminClient;
+    private final Relays relays;
     private final Function<GroupId, KnownAddresses> contacts;
 
     /** The member addresses of each group, from the latest status replies. */
@@ -57,13 +59,20 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
             NodeEnvironment environment,
             LocalReplicaRunner hosting,
             AdminClient adminClient,
-            Function<GroupId, KnownAddresses> contacts) {
+            Function<GroupId, KnownAddresses> contacts,
+            Function<GroupId, ActorRef<Object>> proxies) {
         this.environment = environment;
         this.system = environment.system();
         this.settings = environment.settings();
         this.hosting = hosting;
         this.adminClient = adminClient;
         this.contacts = contacts;
+        this.relays = new RelayClient(system, proxies, settings.proxy().giveUpAfter());
+    }
+
+    @Override
+    public Optional<Relays> relays() {
+        return Optional.of(relays);
     }
 
     @Override

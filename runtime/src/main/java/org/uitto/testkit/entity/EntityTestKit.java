@@ -118,8 +118,8 @@ public final class EntityTestKit {
     }
 
     private Outcome run(RunPlan plan, Consumer<EntityRun> script) {
-        EntityTypesCluster cluster =
-                new EntityTypesCluster(World.ofSeed(plan.seed(), plan.interleaving()), config, NODE_COUNT, entities);
+        World world = World.ofSeed(plan.seed(), plan.interleaving());
+        EntityTypesCluster cluster = new EntityTypesCluster(world, world.boot(config), NODE_COUNT, entities);
         try {
             EntityRun run = new EntityRun(cluster, plan);
             script.accept(run);

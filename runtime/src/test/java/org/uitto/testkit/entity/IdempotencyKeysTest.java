@@ -247,7 +247,7 @@ class IdempotencyKeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"heap"})
     void everyKeyTakesEffectOnceUnderFaultsAndSplits(String store) {
-        Wallet.kit("uitto.entities.store = " + store)
+        Wallet.kit("uitto.snapshot.retained-log-bytes = 100, uitto.entities.store = " + store)
                 .faults(Faults.random())
                 .seeds(1, SEEDS)
                 .check(run -> {

@@ -2,6 +2,7 @@ package org.uitto.testkit.entity;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityRef;
@@ -23,6 +24,8 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Changed, Wa
       "org.uitto.testkit.entity.Wallet$State" = 7107
     }
     """);
+    static final List<Entity<?, ?>> TYPES =
+            List.of(Entity.of(KEY, context -> new Wallet()), Entity.of(SAVINGS, context -> new Wallet()));
     static final long REFUSED = -1;
 
     sealed interface Command extends KryoSerializable {}
@@ -45,7 +48,7 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Changed, Wa
     record State(long balance, boolean isLocked) implements KryoSerializable {}
 
     static EntityTestKit kit(String settings) {
-        return EntityTestKit.of(Entity.of(KEY, context -> new Wallet()), Entity.of(SAVINGS, context -> new Wallet()))
+        return EntityTestKit.in(system -> TYPES)
                 .config(ConfigFactory.parseString(settings).withFallback(CONFIG))
                 .seeds(1, 1);
     }

@@ -22,15 +22,16 @@ import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.Coverage;
-import org.uitto.testkit.SimulationConfig;
+import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
 import org.uitto.testkit.internal.support.InjectedBug;
 
 /** A simulated cluster whose nodes host an application's entity types, and one client. */
-public final class EntityTypesCluster extends SimulatedCluster {
+public class EntityTypesCluster extends SimulatedCluster {
     private static final NodeId CLIENT = new NodeId("client");
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
@@ -42,16 +43,15 @@ public final class EntityTypesCluster extends SimulatedCluster {
     /** Starts the nodes and the client. */
     public EntityTypesCluster(
             World world,
-            SimulationConfig config,
+            SimulatedSystem system,
             int nodeCount,
             Function<ActorSystem<?>, List<? extends Entity<?, ?>>> entities) {
         super(
                 world,
-                world.boot(config),
+                system,
                 nodes("n", nodeCount),
                 new ClusterSettings(
-                        ClusterSettings.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
-                        world.random("snapshots").between(500, 20_000)));
+                        raftSettings(system), world.random("snapshots").between(500, 20_000)));
         this.story = new Story(nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(this, this::start, story, false, new Coverage());
         SimulatedEntityType.route(system().system(), this::typeOnRunningNode);
@@ -59,6 +59,21 @@ public final class EntityTypesCluster extends SimulatedCluster {
         nodes().forEach(this::start);
         start(CLIENT);
         world.runUntil(() -> types.size() > nodeCount, REPLY_TIMEOUT);
+    }
+
+    private static RaftSettings raftSettings(SimulatedSystem system) {
+        long retainedBytes = system.system().settings().config().getBytes("uitto.snapshot.retained-log-bytes");
+        return new RaftSettings(
+                Duration.ofMillis(50),
+                Duration.ofMillis(250),
+                Duration.ofMillis(500),
+                Duration.ofMillis(200),
+                4_096,
+                2,
+                64_000,
+                retainedBytes,
+                4_096,
+                4_096);
     }
 
     private void start(NodeId machine) {

@@ -1,0 +1,176 @@
+package org.uitto.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
+import org.uitto.backup.internal.Relays;
+import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.platform.Platform;
+
+/**
+ * Extends the groups in a backup, which were copied one after another, to end indexes that agree on durable messages: a message that its receiver
+ * has stored was sent, and one that has left its outbox was stored. Relays are the only link between groups, so commit indexes that are read while
+ * all relays pause have this property. Blocks its thread.
+ */
+final class ConsistentCut {
+    private static final int MAX_ATTEMPTS = 8;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+    private static final long FOLLOW_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+
+    /** The longest pause of the first attempt, and its increase with each further one. It is short, because outboxes fill up if this process dies. */
+    private static final Duration PAUSE_STEP = Duration.ofSeconds(1);
+
+    /** Copies the groups that have appeared since its last call, as by a split. */
+    interface NewGroups {
+        /** Returns a value that changes whenever a group is added or a split advances. */
+        Object copy() throws IOException;
+    }
+
+    private final Platform platform;
+    private final BackupCluster cluster;
+    private final Relays relays;
+    private final BackupWriter writer;
+    private final Duration timeout;
+    private final Set<String> unresponsive;
+    private final Set<GroupId> senders = new ConcurrentSkipListSet<>();
+    private boolean hasAskedForSenders;
+    private long followAtNanos;
+
+    ConsistentCut(
+            Platform platform,
+            BackupCluster cluster,
+            Relays relays,
+            BackupWriter writer,
+            Duration timeout,
+            Set<String> unresponsive) {
+        this.platform = platform;
+        this.cluster = cluster;
+        this.relays = relays;
+        this.writer = writer;
+        this.timeout = timeout;
+        this.unresponsive = new HashSet<>(unresponsive);
+        this.followAtNanos = platform.nanoTime() + FOLLOW_INTERVAL_NANOS;
+    }
+
+    /** Copies the new entries of the finished groups from time to time, before they are compacted, if any of {@code all} groups sends messages. */
+    void follow(Collection<GroupId> all) throws IOException {
+        long startNanos = platform.nanoTime();
+        if (startNanos - followAtNanos < 0) {
+            return;
+        }
+        if (!hasAskedForSenders && !upgradedGroups().isEmpty()) {
+            hasAskedForSenders = true;
+            all.forEach(this::askIfSender);
+        } else if (!senders.isEmpty()) {
+            try {
+                extend(Map.of());
+            } catch (UnusableBackupException e) {
+                writer.pollBeforeEachRecord(() -> {}); // The cut reports it if it lasts.
+            }
+        }
+        long nowNanos = platform.nanoTime();
+        followAtNanos = nowNanos + Math.max(FOLLOW_INTERVAL_NANOS, nowNanos - startNanos);
+    }
+
+    /** Extends all groups to the cut, unless none has ever sent a message. */
+    void complete(NewGroups newGroups) throws IOException {
+        Object groups = null;
+        String problem = "";
+        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+            try {
+                if (senders.isEmpty()
+                        && (writer.ends().size() < 2 || currentSenders().isEmpty())) {
+                    return;
+                }
+                Object before = groups == null ? newGroups.copy() : groups;
+                Set<GroupId> paused = currentSenders();
+                Optional<Map<GroupId, Long>> indexes = readIndexes(paused, PAUSE_STEP.multipliedBy(attempt));
+                extend(indexes.orElse(Map.of()));
+                groups = newGroups.copy();
+                if (indexes.isPresent()
+                        && groups.equals(before)
+                        && currentSenders().equals(paused)) {
+                    return;
+                }
+                problem = "a leader has changed or was slow, or a group was added";
+            } catch (CompletionException e) {
+                problem = String.valueOf(e.getCause());
+            }
+            platform.sleep(RETRY_DELAY.multipliedBy(attempt));
+        }
+        throw new UnusableBackupException("Cannot make the backup consistent for durable messages in " + MAX_ATTEMPTS
+                + " attempts: " + problem + ". Run it again when the cluster is stable.");
+    }
+
+    /** Returns the commit index of each group; empty if a pause has ended early. */
+    private Optional<Map<GroupId, Long>> readIndexes(Set<GroupId> paused, Duration maxPause) {
+        long id = platform.randomLong();
+        Map<GroupId, Long> indexes;
+        boolean hasLasted;
+        try {
+            askAll(paused, group -> relays.pause(group, id, maxPause));
+            indexes = askAll(writer.ends().keySet(), cluster::committedIndex);
+        } finally {
+            hasLasted = !askAll(paused, group -> relays.resume(group, id)).containsValue(false);
+        }
+        return hasLasted ? Optional.of(indexes) : Optional.empty();
+    }
+
+    private Set<GroupId> currentSenders() {
+        askAll(upgradedGroups(), this::askIfSender);
+        Set<GroupId> copied = new TreeSet<>(senders);
+        copied.retainAll(writer.ends().keySet());
+        return copied;
+    }
+
+    private CompletionStage<Boolean> askIfSender(GroupId group) {
+        return relays.hasEverSent(group).thenApply(hasSent -> hasSent && senders.add(group));
+    }
+
+    private List<GroupId> upgradedGroups() {
+        return writer.ends().values().stream()
+                .filter(end -> end.configuration().version() >= ProtocolVersion.FOURTH)
+                .map(GroupSectionHeader::group)
+                .toList();
+    }
+
+    private <T> Map<GroupId, T> askAll(Collection<GroupId> groups, Function<GroupId, CompletionStage<T>> request) {
+        Map<GroupId, CompletionStage<T>> asked = new TreeMap<>();
+        groups.forEach(group -> asked.put(group, request.apply(group)));
+        Map<GroupId, T> replies = new TreeMap<>();
+        asked.forEach((group, reply) -> replies.put(group, platform.join(reply)));
+        return replies;
+    }
+
+    /** Extends each group up to its index, or else as far as possible. */
+    private void extend(Map<GroupId, Long> indexes) throws IOException {
+        for (GroupId group : writer.ends().keySet()) {
+            long lastIndex = indexes.getOrDefault(group, Long.MAX_VALUE);
+            try {
+                extend(group, lastIndex);
+            } catch (UnusableBackupException e) { // Its source may have failed, and an unresponsive node may be back.
+                unresponsive.clear();
+                extend(group, lastIndex);
+            }
+        }
+    }
+
+    private void extend(GroupId group, long lastIndex) throws IOException {
+        SnapshotAndLogCopier copier = new SnapshotAndLogCopier(platform, cluster, group, timeout, unresponsive);
+        copier.extend(writer, Objects.requireNonNull(writer.ends().get(group)), lastIndex);
+        unresponsive.addAll(copier.silent);
+    }
+}

@@ -122,7 +122,7 @@ class BalanceProcessesTest {
                 LatencyRecorder<Done> transfers = new LatencyRecorder<>();
                 ClosedLoopLoadGenerator<Object, Done> moving = new ClosedLoopLoadGenerator<>(
                         client,
-                        () -> teller.transfer(
+                        () -> teller.send(
                                 randomAccount(),
                                 randomAccount(),
                                 ThreadLocalRandom.current().nextInt(1, 400)),

@@ -97,7 +97,7 @@ class BalanceViewTest {
                 LongAdder completed = new LongAdder();
                 ClosedLoopLoadGenerator<Object, Done> load = new ClosedLoopLoadGenerator<>(
                         client,
-                        () -> teller.transfer(randomAccount(), randomAccount(), 1),
+                        () -> teller.send(randomAccount(), randomAccount(), 1),
                         new ClosedLoopLoadGenerator.Listener<>() {
                             @Override
                             public void onReply(long sentNanos, Done reply) {

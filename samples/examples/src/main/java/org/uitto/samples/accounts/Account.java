@@ -14,8 +14,8 @@ import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * A bank account. An outgoing transfer stays in the sender's state until the recipient has received it; {@link Teller}
- * delivers it at least once. Transfers are numbered per pair of accounts, so the recipient can deduplicate them.
+ * A bank account. A transfer debits it, and credits the recipient with a durable message. Stored data may also have <em>numbered</em> transfers, which
+ * stay in the sender's state until {@link Teller#finish} has delivered them.
  */
 public final class Account extends ReplicatedBehavior<Account.Command, Account.Event, Account.State> {
     /** The entity type of accounts. */
@@ -33,10 +33,13 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
     /** Starts a transfer to another account, if the balance suffices. */
     public record Send(String to, long amount, ActorRef<StatusReply<Transfer>> replyTo) implements Command {}
 
-    /** Credits a transfer from another account. Idempotent. */
+    /** Credits the money that another account has sent. */
+    public record Credit(long amount) implements Command {}
+
+    /** Credits a numbered transfer. Idempotent. */
     public record Receive(Transfer transfer, ActorRef<StatusReply<Long>> replyTo) implements Command {}
 
-    /** Confirms that the recipient has received a transfer. Idempotent. */
+    /** Confirms that the recipient has received a numbered transfer. Idempotent. */
     public record Settle(Transfer transfer, ActorRef<StatusReply<Long>> replyTo) implements Command {}
 
     /** Requests the account's state. */
@@ -45,25 +48,25 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
     /** The events of an account. */
     public sealed interface Event extends KryoSerializable {}
 
-    /** Money was deposited or withdrawn. */
+    /** Money was deposited, withdrawn or transferred. */
     public record Paid(long amount) implements Event {}
 
-    /** A transfer was started and debited. */
+    /** A numbered transfer was started and debited. */
     public record Sent(Transfer transfer) implements Event {}
 
-    /** A transfer from another account was credited. */
+    /** A numbered transfer was credited. */
     public record Received(Transfer transfer) implements Event {}
 
-    /** An outgoing transfer was confirmed. */
+    /** A numbered transfer was confirmed. */
     public record Settled(Transfer transfer) implements Event {}
 
-    /** The {@code number}th transfer from one account to another. */
+    /** The {@code number}th transfer from one account to another; the number is 0 if it travels as a durable message. */
     public record Transfer(String from, String to, long number, long amount) implements KryoSerializable {}
 
     /**
      * The state of an account.
      *
-     * @param onTheWay the outgoing transfers that are not yet settled, oldest first
+     * @param onTheWay the numbered transfers that are not yet settled, oldest first
      * @param sent the number of transfers sent, by recipient
      * @param received the number of transfers received, by sender
      */
@@ -124,6 +127,7 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
                 .onCommand(Deposit.class, (state, deposit) -> pay(state, deposit.amount(), deposit.replyTo()))
                 .onCommand(Withdraw.class, (state, withdraw) -> pay(state, -withdraw.amount(), withdraw.replyTo()))
                 .onCommand(Send.class, this::send)
+                .onCommand(Credit.class, (state, credit) -> Effect().persist(new Paid(credit.amount())))
                 .onCommand(Receive.class, this::receive)
                 .onCommand(Settle.class, this::settle)
                 .onCommand(Look.class, (state, look) -> Effect().reply(look.replyTo(), state))
@@ -132,24 +136,23 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
 
     private Effect<Event, State> pay(State state, long amount, ActorRef<StatusReply<Long>> replyTo) {
         if (state.balance() + amount < 0) {
-            return Effect()
-                    .reply(
-                            replyTo,
-                            StatusReply.error("Insufficient funds: account " + id + " has only " + state.balance()));
+            return Effect().reply(replyTo, insufficientFunds(state));
         }
         return Effect().persist(new Paid(amount)).thenReply(replyTo, after -> StatusReply.success(after.balance()));
     }
 
     private Effect<Event, State> send(State state, Send send) {
         if (send.amount() <= 0 || send.amount() > state.balance()) {
-            return Effect()
-                    .reply(
-                            send.replyTo(),
-                            StatusReply.error("Insufficient funds: account " + id + " has only " + state.balance()));
+            return Effect().reply(send.replyTo(), insufficientFunds(state));
         }
-        long number = state.sent().getOrDefault(send.to(), 0L) + 1;
-        Transfer transfer = new Transfer(id, send.to(), number, send.amount());
-        return Effect().persist(new Sent(transfer)).thenReply(send.replyTo(), after -> StatusReply.success(transfer));
+        return Effect()
+                .persist(new Paid(-send.amount()))
+                .thenSend(KEY, send.to(), new Credit(send.amount()))
+                .thenReply(send.replyTo(), after -> StatusReply.success(new Transfer(id, send.to(), 0, send.amount())));
+    }
+
+    private <T> StatusReply<T> insufficientFunds(State state) {
+        return StatusReply.error("Insufficient funds: account " + id + " has only " + state.balance());
     }
 
     private Effect<Event, State> receive(State state, Receive receive) {

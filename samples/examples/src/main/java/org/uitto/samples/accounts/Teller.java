@@ -1,21 +1,16 @@
 package org.uitto.samples.accounts;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
-import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityIdSource;
 import org.uitto.entity.EntityRef;
-import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.accounts.Account.Command;
 import org.uitto.samples.accounts.Account.Receive;
 import org.uitto.samples.accounts.Account.Send;
@@ -23,24 +18,20 @@ import org.uitto.samples.accounts.Account.Settle;
 import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.accounts.Account.Transfer;
 
-/**
- * Transfers money between accounts. A teller may crash at any point: another one completes its pending transfers, and
- * it is safe for two to deliver the same transfer. Thread-safe.
- */
+/** Transfers money between accounts. It has no state, so it may crash at any point. Thread-safe. */
 public final class Teller {
-    private static final int PAGE = 500;
+    private static final int PARALLELISM = 500;
     private static final int LONGEST_ID = 200;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(1);
 
+    private final ActorSystem<?> system;
     private final ClusterSharding sharding;
-
-    /** Runs the callbacks of asks, which would otherwise use the JVM's common pool. */
-    private final Executor executor;
 
     /** Creates a teller on {@code system}, which need not host any accounts. */
     public Teller(ActorSystem<?> system) {
         this.sharding = ClusterSharding.get(system);
-        this.executor = system.executionContext();
+        this.system = system;
     }
 
     /**
@@ -55,77 +46,64 @@ public final class Teller {
         return sharding.entityRefFor(Account.KEY, id);
     }
 
-    /**
-     * Transfers money.
-     *
-     * @return a stage that completes when the money has arrived. It fails with a
-     *     {@link org.apache.pekko.pattern.StatusReply.ErrorMessage} if the balance is too low; after a
-     *     {@link ReplicationException.UnknownOutcome}, the account's state shows whether the money was sent
-     */
-    public CompletionStage<Done> transfer(String from, String to, long amount) {
+    /** Starts a transfer. Completes when the money is debited; it then arrives exactly once. Fails with a {@link StatusReply.ErrorMessage} if the balance is too low. */
+    public CompletionStage<Done> send(String from, String to, long amount) {
         account(to); // Validate the recipient's id before any money is debited.
         return account(from)
                 .<Transfer>askWithStatus(replyTo -> new Send(to, amount, replyTo), TIMEOUT)
-                .thenComposeAsync(sent -> finish(from), executor);
+                .thenApplyAsync(sent -> Done.done(), system.executionContext());
     }
 
-    /** Completes all pending outgoing transfers of an account. */
+    /** Like {@link #send}, but completes when the money has arrived. */
+    public CompletionStage<Done> transfer(String from, String to, long amount) {
+        return send(from, to, amount).thenComposeAsync(sent -> arrived(), system.executionContext());
+    }
+
+    /** Completes when the money of all earlier transfers has left the outboxes, and then the inboxes. */
+    public CompletionStage<Done> arrived() {
+        long startNanos = System.nanoTime();
+        return Source.range(1, 2)
+                .mapAsync(1, pass -> sharding.groups(Account.KEY, TIMEOUT))
+                .mapConcat(groups -> groups)
+                .flatMapConcat(group -> Source.tick(Duration.ZERO, Duration.ofMillis(50), group.name())
+                        .mapAsync(1, name -> hasOnlyMessagesSince(name, startNanos))
+                        .takeWhile(isDone -> !isDone))
+                .completionTimeout(TIMEOUT)
+                .run(system);
+    }
+
+    private CompletionStage<Boolean> hasOnlyMessagesSince(String group, long startNanos) {
+        Duration maxAge = Duration.ofNanos(System.nanoTime() - startNanos).minus(CLOCK_TOLERANCE);
+        return Raft.get(system)
+                .operations()
+                .messages()
+                .status(group, TIMEOUT)
+                .thenApply(status -> status.outboxCount() + status.inboxCount() == 0
+                        || status.oldestAge().compareTo(maxAge) < 0);
+    }
+
+    /** Completes the numbered transfers of an account, in order. It is safe to repeat. */
     public CompletionStage<Done> finish(String from) {
-        return account(from)
-                .<State>ask(Account.Look::new, TIMEOUT)
-                .thenComposeAsync(state -> bring(state.onTheWay()), executor);
+        return Source.completionStage(account(from).<State>ask(Account.Look::new, TIMEOUT))
+                .mapConcat(State::onTheWay)
+                .mapAsync(
+                        1,
+                        transfer -> account(transfer.to())
+                                .<Long>askWithStatus(replyTo -> new Receive(transfer, replyTo), TIMEOUT)
+                                .thenApplyAsync(balance -> transfer, system.executionContext()))
+                .mapAsync(
+                        1,
+                        transfer ->
+                                account(from).<Long>askWithStatus(replyTo -> new Settle(transfer, replyTo), TIMEOUT))
+                .run(system);
     }
 
-    private CompletionStage<Done> bring(List<Transfer> transfers) {
-        CompletionStage<Done> all = CompletableFuture.completedFuture(Done.getInstance());
-        for (Transfer transfer : transfers) { // Sequentially, because transfers must arrive in order.
-            all = all.thenCompose(done -> bring(transfer));
-        }
-        return all;
-    }
-
-    private CompletionStage<Done> bring(Transfer transfer) {
-        return untilKnown(transfer.to(), replyTo -> new Receive(transfer, replyTo))
-                .thenCompose(received -> untilKnown(transfer.from(), replyTo -> new Settle(transfer, replyTo)))
-                .thenApply(settled -> Done.getInstance());
-    }
-
-    /** Retries while the outcome is unknown. The command must be idempotent. */
-    private CompletionStage<Long> untilKnown(String id, Function<ActorRef<StatusReply<Long>>, Command> command) {
-        return account(id)
-                .askWithStatus(command, TIMEOUT)
-                .handleAsync(
-                        (answer, failure) -> {
-                            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                            return cause instanceof ReplicationException.UnknownOutcome
-                                    ? untilKnown(id, command)
-                                    : failure == null
-                                            ? CompletableFuture.completedFuture(answer)
-                                            : CompletableFuture.<Long>failedFuture(failure);
-                        },
-                        executor)
-                .thenCompose(next -> next);
-    }
-
-    /**
-     * Completes the transfers that crashed tellers left pending, in all accounts. Call it at startup and periodically.
-     */
+    /** Completes the numbered transfers of all accounts, and waits for the others. Stored data that may have such transfers needs this once. */
     public CompletionStage<Done> finishAll() {
-        return finishFrom(Optional.empty());
-    }
-
-    private CompletionStage<Done> finishFrom(Optional<String> after) {
-        return sharding.entityIds(Account.KEY, after, PAGE, TIMEOUT)
-                .thenCompose(page -> finish(page)
-                        .thenCompose(done -> page.next().isPresent()
-                                ? finishFrom(page.next())
-                                : CompletableFuture.completedFuture(Done.getInstance())));
-    }
-
-    private CompletionStage<Done> finish(EntityPage page) {
-        return CompletableFuture.allOf(page.entityIds().stream()
-                        .map(id -> finish(id).toCompletableFuture())
-                        .toArray(CompletableFuture[]::new))
-                .thenApply(all -> Done.getInstance());
+        return EntityIdSource.of(
+                        Optional.empty(), (after, limit) -> sharding.entityIds(Account.KEY, after, limit, TIMEOUT))
+                .mapAsync(PARALLELISM, this::finish)
+                .run(system)
+                .thenComposeAsync(done -> arrived(), system.executionContext());
     }
 }

@@ -6,18 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
+import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityRef;
+import org.uitto.entity.ImportAnswer;
+import org.uitto.entity.OldEvent;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.samples.accounts.Account.Deposit;
@@ -78,6 +85,39 @@ class AccountsOnANodeTest {
                         .entityIds()
                         .size());
         stop(again);
+    }
+
+    /** The events are those of a teller that crashed before delivering one transfer, and before settling another. */
+    @Tag("thorough")
+    @Test
+    void finishesInterruptedNumberedTransfers() throws Exception {
+        ActorSystem<Void> system = start(OneNode.settings(folder, LoopbackPorts.one()));
+        Account.Transfer first = new Account.Transfer("anna", "bert", 1, 30);
+        store(
+                system,
+                "anna",
+                new Account.Paid(100),
+                new Account.Sent(first),
+                new Account.Sent(new Account.Transfer("anna", "bert", 2, 5)));
+        store(system, "bert", new Account.Received(first));
+
+        get(new Teller(system).send("anna", "bert", 1));
+        get(new Teller(system).finishAll());
+        get(new Teller(system).finishAll());
+
+        assertEquals(List.of(64L, 36L), List.of(balanceOf(system, "anna"), balanceOf(system, "bert")));
+        stop(system);
+    }
+
+    private static void store(ActorSystem<Void> system, String id, Account.Event... events) throws Exception {
+        List<OldEvent> numbered = IntStream.range(0, events.length)
+                .mapToObj(i -> new OldEvent(i + 1, events[i]))
+                .toList();
+        get(AskPattern.<Object, ImportAnswer>ask(
+                Raft.get(system).ref(Object.class, Account.KEY.group()),
+                replyTo -> new EntityCommand.Import<>(id, "old", 0, numbered, true, replyTo),
+                TIMEOUT,
+                system.scheduler()));
     }
 
     private static long balanceOf(ActorSystem<Void> system, String id) throws Exception {

@@ -1,13 +1,9 @@
 package org.uitto.samples.accounts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,21 +12,19 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.ShardingEnvelope;
-import org.uitto.log.NodeId;
 import org.uitto.samples.accounts.Account.Command;
 import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.samples.accounts.Account.Event;
 import org.uitto.samples.accounts.Account.Look;
 import org.uitto.samples.accounts.Account.Receive;
 import org.uitto.samples.accounts.Account.Send;
-import org.uitto.samples.accounts.Account.Settle;
 import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.accounts.Account.Transfer;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
-import org.uitto.testkit.ScriptedRun;
+import org.uitto.testkit.entity.EntityTestKit;
 
 /**
  * The accounts, in the synchronous test kit and on simulated nodes. docs/guide/entities.md quotes parts of this class.
@@ -82,59 +76,28 @@ class AccountsTest {
                 .check(Models.sequential(command -> ((ShardingEnvelope<Command>) command).entityId()));
     }
 
-    private static <R> R done(
-            ScriptedRun<EntityCommand<Command>> run, String account, Function<ActorRef<R>, Command> command) {
-        return run.done("teller", replyTo -> new ShardingEnvelope<>(account, command.apply(replyTo)));
-    }
-
-    /** Leaders crash between the steps of transfers, and tellers repeat steps that they have already completed. */
     @Test
     void conservesTheTotalBalance() {
-        accounts()
-                .withoutExamination()
-                .script(run -> {
-                    SplittableRandom random = new SplittableRandom(run.leader().hashCode());
-                    List<String> owners = List.of("anna", "bert", "cleo");
-                    owners.forEach(owner ->
-                            done(run, owner, (ActorRef<StatusReply<Long>> replyTo) -> new Deposit(100, replyTo)));
-                    List<Transfer> carried = new ArrayList<>();
+        List<String> owners = List.of("anna", "bert", "cleo");
+        EntityTestKit.of(Entity.of(Account.KEY, context -> new Account(context.getEntityId()))
+                        .withGroups(2))
+                .faults(Faults.random())
+                .seeds(1, 3)
+                .check(run -> {
                     for (int i = 0; i < 12; i++) {
                         String from = owners.get(i % 3);
-                        String to = owners.get((i + 1 + random.nextInt(2)) % 3);
-                        long amount = random.nextLong(1, 60);
-                        done(run, from, (ActorRef<StatusReply<Transfer>> replyTo) -> new Send(to, amount, replyTo));
-                        if (i % 4 == 1) {
-                            NodeId leader = run.leader();
-                            run.crash(leader);
-                            run.leader();
-                            run.restart(leader);
-                        }
-                        carried.addAll(finish(run, from));
-                        if (random.nextInt(3) == 0) {
-                            finishAgain(run, carried);
-                        }
+                        String to = owners.get(run.random().below(3));
+                        run.ask(Account.KEY, from, replyTo -> new Deposit(10, replyTo.narrow()));
+                        run.submit(Account.KEY, from, replyTo -> new Send(to, 7, replyTo.narrow()));
+                        run.runFor(Duration.ofMillis(500));
                     }
-                    long sum = owners.stream()
-                            .mapToLong(owner -> AccountsTest.<State>done(run, owner, Look::new)
-                                    .balance())
-                            .sum();
-                    assertEquals(300, sum);
-                    assertTrue(carried.size() > 3, carried::toString);
-                })
-                .seeds(1, 3)
-                .check(Models.none());
-    }
-
-    private static List<Transfer> finish(ScriptedRun<EntityCommand<Command>> run, String from) {
-        List<Transfer> onTheWay = AccountsTest.<State>done(run, from, Look::new).onTheWay();
-        finishAgain(run, onTheWay);
-        return onTheWay;
-    }
-
-    private static void finishAgain(ScriptedRun<EntityCommand<Command>> run, List<Transfer> transfers) {
-        for (Transfer transfer : transfers) {
-            done(run, transfer.to(), (ActorRef<StatusReply<Long>> replyTo) -> new Receive(transfer, replyTo));
-            done(run, transfer.from(), (ActorRef<StatusReply<Long>> replyTo) -> new Settle(transfer, replyTo));
-        }
+                    run.settle();
+                    assertEquals(
+                            120,
+                            owners.stream()
+                                    .mapToLong(id ->
+                                            run.ask(Account.KEY, id, Look::new).balance())
+                                    .sum());
+                });
     }
 }

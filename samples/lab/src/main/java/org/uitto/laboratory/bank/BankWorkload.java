@@ -80,7 +80,7 @@ final class BankWorkload {
 
     private CompletionStage<Done> transfer() {
         long amount = ThreadLocalRandom.current().nextInt(1, LARGEST_AMOUNT);
-        return teller.transfer(nameOf(randomAccount()), nameOf(randomAccount()), amount);
+        return teller.send(nameOf(randomAccount()), nameOf(randomAccount()), amount);
     }
 
     private final class Transfers implements ClosedLoopLoadGenerator.Listener<Done> {
@@ -113,9 +113,9 @@ final class BankWorkload {
                         client.executionContext());
     }
 
-    /** Completes all pending transfers, then reads every balance. */
+    /** Waits for all pending transfers, then reads every balance. */
     private void audit() throws InterruptedException, ExecutionException, TimeoutException {
-        Run.join(teller.finishAll());
+        Run.join(teller.arrived());
         results.counted(askAll(number ->
                 account(number).<Account.State>ask(Account.Look::new, TIMEOUT).thenApply(Account.State::balance)));
     }

@@ -1,0 +1,87 @@
+package org.uitto.laboratory.bank;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityRef;
+import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
+import org.uitto.laboratory.internal.run.Run;
+import org.uitto.samples.accounts.Account;
+import org.uitto.samples.accounts.Teller;
+
+/** Commands for random accounts, 256 at a time. */
+record AccountLoad(ActorSystem<?> client, int accountCount) {
+    static final int IN_FLIGHT = 256;
+    static final long OPENING_BALANCE = 1_000_000;
+
+    /** A running load. */
+    final class Running implements ClosedLoopLoadGenerator.Listener<Object> {
+        final LongAdder replies = new LongAdder();
+        final LongAdder failures = new LongAdder();
+        private final ClosedLoopLoadGenerator<Object, Object> generator;
+
+        private Running(Function<ActorRef<Object>, Account.Command> command) {
+            generator =
+                    new ClosedLoopLoadGenerator<>(client, () -> account(anyId()).ask(command, Run.TIMEOUT), this);
+            generator.start(IN_FLIGHT);
+        }
+
+        @Override
+        public void onReply(long sentNanos, Object reply) {
+            (((StatusReply<?>) reply).isSuccess() ? replies : failures).increment();
+        }
+
+        @Override
+        public void onFailure(long sentNanos, Throwable failure) {
+            failures.increment();
+        }
+
+        /** Stops, and waits until all money has arrived. */
+        void finish() throws Exception {
+            Run.join(generator.stop());
+            Run.join(new Teller(client).arrived());
+        }
+    }
+
+    Running deposits() {
+        return new Running(replyTo -> new Account.Deposit(1, replyTo.narrow()));
+    }
+
+    Running transfers() {
+        return new Running(
+                replyTo -> new Account.Send(anyId(), ThreadLocalRandom.current().nextInt(1, 1_000), replyTo.narrow()));
+    }
+
+    private String anyId() {
+        return "a" + ThreadLocalRandom.current().nextInt(accountCount);
+    }
+
+    private EntityRef<Account.Command> account(String id) {
+        return ClusterSharding.get(client).entityRefFor(Account.KEY, id);
+    }
+
+    /** Deposits the opening balances, and returns their total. */
+    long open() throws Exception {
+        Run.join(Source.range(0, accountCount - 1)
+                .mapAsyncUnordered(
+                        IN_FLIGHT,
+                        i -> account("a" + i)
+                                .<Long>askWithStatus(
+                                        replyTo -> new Account.Deposit(OPENING_BALANCE, replyTo), Run.TIMEOUT))
+                .run(client));
+        return accountCount * OPENING_BALANCE;
+    }
+
+    /** Returns the sum of all balances, once all money has arrived. */
+    long total() throws Exception {
+        Run.join(new Teller(client).arrived());
+        return Run.join(Source.range(0, accountCount - 1)
+                .mapAsyncUnordered(IN_FLIGHT, i -> account("a" + i).ask(Account.Look::new, Run.TIMEOUT))
+                .runFold(0L, (sum, state) -> sum + state.balance(), client));
+    }
+}

@@ -1,0 +1,145 @@
+package org.uitto.laboratory.bank;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.Raft;
+import org.uitto.backup.BackupChain;
+import org.uitto.backup.BackupReport;
+import org.uitto.backup.Backups;
+import org.uitto.backup.Restore;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntitySplitting;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.internal.testing.OneNode;
+import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.run.Run;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.samples.accounts.Account;
+import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
+
+/** The total is exact after transfers with kills, splits and moves, and in each backup that was taken during one of them. */
+@Tag("long")
+@Timeout(3_600)
+class TransfersUnderFaultsTest {
+    private static final int TRANSFERS = Integer.getInteger("uitto-bank.transfers", 1_000_000);
+    private static final int BACKUPS = Integer.getInteger("uitto-bank.backups", 20);
+    private static final int ACCOUNTS = Integer.getInteger("uitto-bank.accounts", 10_000);
+    private static final String SETTINGS =
+            "uitto.entities { groups = 2, store = " + System.getProperty("uitto-bank.store", "heap") + " }";
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    /** The members of the first group, and then the node that is not one. */
+    private final List<String> nodes = new ArrayList<>(List.of("a", "b", "c", "d"));
+
+    @Test
+    void theTotalIsExactAtTheEndAndInEveryBackup() throws Exception {
+        List<Path> backups = new ArrayList<>();
+        long expected;
+        LocalCluster.Options options = new LocalCluster.Options(
+                        SETTINGS, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
+                .withJoining(List.of("d"));
+        try (Run run = new Run(LocalCluster.create(SampleActor.ACCOUNTS, options), System.out::println)) {
+            run.cluster().startAll();
+            AccountLoad accounts = new AccountLoad(run.startClient("uitto.proxy.give-up-after = 120 s"), ACCOUNTS);
+            expected = accounts.open();
+            run.cluster().start("d");
+            AccountLoad.Running transfers = accounts.transfers();
+            for (int round = 1; round <= BACKUPS; round++) {
+                long due = (long) TRANSFERS * round / BACKUPS;
+                run.await("the transfers have stalled", () -> transfers.replies.sum() >= due);
+                CompletionStage<BackupReport> backup = Raft.get(run.client())
+                        .operations()
+                        .backups()
+                        .make(new Backups.Wanted(
+                                List.of(), folder.resolve(round + ".uitto"), Optional.empty(), REPLY_TIMEOUT));
+                injectFault(run, round);
+                BackupReport report = Run.join(backup);
+                assertEquals(Map.of(), report.failed());
+                backups.add(report.file());
+                run.log("backup " + round + " of " + report.contents().groups().size() + " groups after "
+                        + transfers.replies + " transfers; " + transfers.failures + " failed");
+            }
+            transfers.finish();
+            assertEquals(expected, accounts.total());
+        }
+        for (Path backup : backups) {
+            assertEquals(expected, totalIn(backup), backup::toString);
+        }
+    }
+
+    private void injectFault(Run run, int round) throws Exception {
+        if (round % 4 == 1) {
+            Run.join(EntitySplitting.of(run.client())
+                    .split(Account.KEY, round * 211 % EntityTypeKey.SLICES, Run.TIMEOUT));
+        } else if (round % 4 == 2) {
+            MembershipChange move = MembershipChange.NONE
+                    .removing(new NodeId(nodes.get(0)))
+                    .adding(new NodeId(nodes.get(3)), Member.at(run.cluster().contact(nodes.get(3))));
+            MembershipOutcome outcome =
+                    Run.join(Raft.get(run.client()).operations().changeMembers(Account.KEY.group(), move, Run.TIMEOUT));
+            assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
+            Collections.rotate(nodes, -1);
+        } else if (round % 4 == 3) {
+            killLeader(run);
+        }
+    }
+
+    private void killLeader(Run run) throws Exception {
+        Predicate<ReplicaStatus> hasLeader = replica -> replica.group().leader().isPresent();
+        List<NodeId> leaders = new ArrayList<>();
+        run.statuses()
+                .await(
+                        nodes.get(0),
+                        Account.KEY.group(),
+                        Duration.ofMillis(250),
+                        Run.TIMEOUT,
+                        hasLeader.and(
+                                replica -> leaders.add(replica.group().leader().orElseThrow())));
+        String leader = leaders.get(0).value();
+        run.cluster().kill(leader);
+        run.cluster().start(leader);
+        run.statuses().await(leader, Account.KEY.group(), Duration.ofMillis(250), Run.TIMEOUT, hasLeader);
+    }
+
+    private long totalIn(Path backup) throws Exception {
+        Path data = Files.createTempDirectory(folder, "restored");
+        Config settings = ConfigFactory.parseString(SETTINGS + ", uitto.proxy.give-up-after = 120 s")
+                .withFallback(OneNode.settings(data, LoopbackPorts.one()));
+        Restore.to(settings, BackupChain.endingWith(backup));
+        ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "restored", settings);
+        try {
+            ClusterSharding.get(node).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
+            return new AccountLoad(node, ACCOUNTS).total();
+        } finally {
+            ActorSystems.stop(node);
+        }
+    }
+}

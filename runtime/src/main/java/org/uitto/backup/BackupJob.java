@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupSummary.Contents;
-import org.uitto.backup.internal.SliceOwners;
 import org.uitto.backup.EntityLayoutReader.Layout;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.platform.Platform;
@@ -157,7 +157,7 @@ final class BackupJob {
                     .groups());
         }
         for (GroupId group : List.copyOf(all)) {
-            String type = EntityTypeCopier.typeOf(group).orElse("");
+            String type = SliceOwners.typeOf(group.value()).orElse("");
             if (!type.isEmpty() && !layouts.containsKey(type) && !failed.containsKey("entities-" + type)) {
                 Layout layout = new EntityTypeCopier(platform, type, () -> backupCluster.layoutOf(type)).stableLayout();
                 layouts.put(type, layout);

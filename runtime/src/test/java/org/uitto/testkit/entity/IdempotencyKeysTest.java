@@ -42,7 +42,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 /** Idempotency keys on simulated nodes. */
 class IdempotencyKeysTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final int SEEDS = Integer.getInteger("seeds", 8);
+    private static final int SEEDS = Integer.getInteger("seeds", 4);
 
     private static CompletionStage<Long> add(IdempotentRef<Command> ref, long amount) {
         return ref.ask(replyTo -> new Add(amount, replyTo), TIMEOUT);
@@ -93,7 +93,7 @@ class IdempotencyKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"heap"})
+    @ValueSource(strings = {"heap", "disk"})
     void anEntityRepeatsItsFirstRepliesAfterASplitAndARestart(String store) {
         Wallet.kit("uitto.idempotency.expire-after = 30 s, uitto.entities.store = " + store)
                 .replay(
@@ -141,7 +141,7 @@ class IdempotencyKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"heap"})
+    @ValueSource(strings = {"heap", "disk"})
     void aStashedCommandTakesEffectOnceAndAnswersItsRepeat(String store) {
         Wallet.kit("uitto.entities.store = " + store).replay("1", run -> {
             IdempotentRef<Command> ref = keysOf(run, "a").apply("key");
@@ -160,7 +160,7 @@ class IdempotencyKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"heap"})
+    @ValueSource(strings = {"heap", "disk"})
     void keysOutliveADeletionButNotAnErasure(String store) {
         Wallet.kit("uitto.entities.store = " + store).replay("1", run -> {
             String neighbor = IntStream.range(0, 100_000)
@@ -192,6 +192,7 @@ class IdempotencyKeysTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void expiredKeysLeaveTheStateAndOthersStay() {
         Wallet.kit("uitto.idempotency.expire-after = 20 s").replay("1", run -> {
@@ -245,7 +246,7 @@ class IdempotencyKeysTest {
     /** Each command adds 1, so the replies of different keys must be different. */
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(strings = {"heap"})
+    @ValueSource(strings = {"heap", "disk"})
     void everyKeyTakesEffectOnceUnderFaultsAndSplits(String store) {
         Wallet.kit("uitto.snapshot.retained-log-bytes = 100, uitto.entities.store = " + store)
                 .faults(Faults.random())

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.cluster.SmallMachineOptions;
@@ -26,7 +27,8 @@ public final class TransferBenchmark {
                 "uitto.entities.groups = " + arguments[1],
                 SmallMachineOptions.javaOptions(
                         List.of(arguments).subList(3, arguments.length).toArray(String[]::new)));
-        try (Run run = new Run(LocalCluster.create(SampleActor.ACCOUNTS, options), System.out::println)) {
+        Consumer<String> out = System.out::println;
+        try (Run run = new Run(LocalCluster.create(SampleActor.ACCOUNTS, options), out)) {
             run.cluster().startAll();
             AccountLoad load = new AccountLoad(
                     run.startClient("uitto.proxy.give-up-after = 120 s"), Integer.parseInt(arguments[0]));

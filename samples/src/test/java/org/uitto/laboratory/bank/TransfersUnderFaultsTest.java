@@ -12,7 +12,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -25,6 +28,7 @@ import org.uitto.backup.BackupChain;
 import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
+import org.uitto.backup.RestoreChoice;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntitySplitting;
@@ -66,7 +70,8 @@ class TransfersUnderFaultsTest {
         LocalCluster.Options options = new LocalCluster.Options(
                         SETTINGS, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
                 .withJoining(List.of("d"));
-        try (Run run = new Run(LocalCluster.create(SampleActor.ACCOUNTS, options), System.out::println)) {
+        Consumer<String> out = System.out::println;
+        try (Run run = new Run(LocalCluster.create(SampleActor.ACCOUNTS, options), out)) {
             run.cluster().startAll();
             AccountLoad accounts = new AccountLoad(run.startClient("uitto.proxy.give-up-after = 120 s"), ACCOUNTS);
             expected = accounts.open();
@@ -133,7 +138,10 @@ class TransfersUnderFaultsTest {
         Path data = Files.createTempDirectory(folder, "restored");
         Config settings = ConfigFactory.parseString(SETTINGS + ", uitto.proxy.give-up-after = 120 s")
                 .withFallback(OneNode.settings(data, LoopbackPorts.one()));
-        Restore.to(settings, BackupChain.endingWith(backup));
+        Restore.to(
+                settings,
+                BackupChain.endingWith(backup),
+                new RestoreChoice(Map.of(RestoreChoice.ALL, Set.of("a")), OptionalInt.empty()));
         ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "restored", settings);
         try {
             ClusterSharding.get(node).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));

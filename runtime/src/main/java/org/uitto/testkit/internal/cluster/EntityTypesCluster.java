@@ -52,6 +52,15 @@ public class EntityTypesCluster extends SimulatedCluster {
                 nodes("n", nodeCount),
                 new ClusterSettings(
                         raftSettings(system), world.random("snapshots").between(500, 20_000)));
+        settings()
+                .diskStoreChance(
+                        system.system()
+                                        .settings()
+                                        .config()
+                                        .getString("uitto.entities.store")
+                                        .equals("disk")
+                                ? 1
+                                : 0);
         this.story = new Story(nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(this, this::start, story, false, new Coverage());
         SimulatedEntityType.route(system().system(), this::typeOnRunningNode);

@@ -111,7 +111,7 @@ class AccountsOnANodeTest {
 
     private static void store(ActorSystem<Void> system, String id, Account.Event... events) throws Exception {
         List<OldEvent> numbered = IntStream.range(0, events.length)
-                .mapToObj(i -> new OldEvent(i + 1, events[i]))
+                .mapToObj(i -> new OldEvent(i + 1, List.of(events[i])))
                 .toList();
         get(AskPattern.<Object, ImportAnswer>ask(
                 Raft.get(system).ref(Object.class, Account.KEY.group()),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.NotebookCluster.TIMEOUT;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.entity.Notebook.Fault;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.internal.idempotency.KeyRows;
 
 /** Runs the same cases on the heap store and the simulated disk store, which fails a test if a replica reads it on its own thread. */
 @Tag("thorough")
@@ -163,6 +166,31 @@ class EntityStoreTest {
         assertEquals("poison", cluster.show("bad"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void erasesTheStateAndTheIdempotencyKeysFromAllFiles(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        String keyPrefix = new String(KeyRows.prefixOf(0, "id").bytes(), StandardCharsets.ISO_8859_1);
+        Predicate<String> isStored = text -> cluster.nodes().stream()
+                .anyMatch(node -> cluster.world()
+                        .disks()
+                        .of(node)
+                        .contents(cluster.system().system())
+                        .contains(text));
+        for (int i = 0; i < 2; i++) {
+            assertEquals(1, cluster.writeOnce("id", "secret."));
+            cluster.snapshot();
+            cluster.restartAll();
+        }
+        assertTrue(isStored.test("secret"));
+
+        cluster.join(cluster.client().erasure().erase(Notebook.KEY, "id", TIMEOUT));
+        cluster.join(cluster.client().erasure().awaitCompletion(Notebook.KEY, "id", Duration.ofMinutes(1)));
+
+        assertFalse(isStored.test("secret"));
+        assertFalse(isStored.test(keyPrefix));
+    }
+
     /** The large state is compared in samples. */
     @ParameterizedTest
     @CsvSource({"false, 1", "true, 1", "true, 200"})
@@ -214,7 +242,7 @@ class EntityStoreTest {
         cluster.snapshot();
         NodeId node = cluster.leader();
 
-        cluster.processOf(node).orElseThrow().storeProvider().corrupt();
+        cluster.processOf(node).orElseThrow().storeProvider().corrupt(TIMEOUT);
 
         assertEquals(List.of(2), cluster.write(List.of("id-3"), "two"));
         assertHealthy(cluster);

@@ -25,6 +25,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftSettings;
@@ -164,6 +165,15 @@ final class NotebookCluster extends SimulatedCluster {
                 .stream()
                 .map(this::join)
                 .toList();
+    }
+
+    /** Writes with the line as its idempotency key. */
+    int writeOnce(String id, String line) {
+        return join(AskPattern.<Object, Integer>ask(
+                client().ref().unsafeUpcast(),
+                replyTo -> new ShardingEnvelope<>(id, new KeyedCommand(line, 1, new Notebook.Write(line, replyTo))),
+                TIMEOUT,
+                system().system().scheduler()));
     }
 
     String show(String id) {

@@ -29,7 +29,7 @@ public interface KeyValueStore extends AutoCloseable {
     void clip(byte[] from, byte[] until);
 
     /**
-     * Removes the overwritten and deleted values of these keys, and everything that was clipped, from the working copy's files and so
+     * Removes the overwritten and deleted values of these keys and of those that extend them by up to 32 bytes, and everything that was clipped, from the working copy's files and so
      * from later checkpoints. Views from before the last write or clip would retain that data, so they are closed. This rewrites
      * files: pass many keys at once.
      */

@@ -64,9 +64,8 @@ public final class WorkingCopy {
         use(provider.open(group, folder, files));
     }
 
-    /** Starts from the contents of {@code parent}, in a task of that one. */
-    public void openCopyOf(WorkingCopy parent) {
-        String folder = ".forks/" + group;
+    /** Starts from the contents of {@code parent}, in a task of that one, through a temporary checkpoint in {@code folder}. */
+    public void openCopyOf(WorkingCopy parent, String folder) {
         try {
             open(folder, parent.store().checkpoint(folder));
             keysToPurge.addAll(parent.keysToPurge);
@@ -119,13 +118,17 @@ public final class WorkingCopy {
         keysToPurge.add(key);
     }
 
-    /** Takes a checkpoint whose files have neither erased nor clipped data, which another group may have to erase. */
-    public List<StoreFile> checkpoint(String folder) {
+    /** Removes erased data from the files, and clipped data, which another group may have to erase. */
+    public void purge() {
         if (isClipped || !keysToPurge.isEmpty()) {
             store().purge(List.copyOf(keysToPurge));
             keysToPurge.clear();
             isClipped = false;
         }
+    }
+
+    public List<StoreFile> checkpoint(String folder) {
+        purge();
         return store().checkpoint(folder);
     }
 

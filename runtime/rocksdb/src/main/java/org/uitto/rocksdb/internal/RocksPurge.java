@@ -18,6 +18,8 @@ import org.rocksdb.RocksIterator;
 final class RocksPurge {
     private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 
+    private static final int MAX_EXTENSION_BYTES = 32;
+
     private final RocksDB db;
 
     /** The store must be flushed, and have no snapshot that precedes its last write. */
@@ -31,8 +33,16 @@ final class RocksPurge {
         db.continueBackgroundWork();
         compactClipped();
         for (NavigableSet<byte[]> range : byTable(keys)) {
-            compact(range.first(), range.last());
+            compact(
+                    range.first(),
+                    range.stream().map(RocksPurge::lastExtensionOf).max(ORDER).orElseThrow());
         }
+    }
+
+    private static byte[] lastExtensionOf(byte[] key) {
+        byte[] last = Arrays.copyOf(key, key.length + MAX_EXTENSION_BYTES);
+        Arrays.fill(last, key.length, last.length, (byte) -1);
+        return last;
     }
 
     /** Clipped data lies before the first key or after the last, so that it is found even after a restart. */

@@ -3,7 +3,6 @@ package org.uitto.entity.internal.host;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -173,9 +172,8 @@ final class ActiveEntityCache<Command> {
         return new EntityInstance<>(actor, behaviors.apply(actor), guard);
     }
 
-    /** Returns a view of the pinned entities. */
-    Set<String> pinnedIds() {
-        return pinned.keySet();
+    boolean contains(String id) {
+        return find(id) != null;
     }
 
     private boolean isPinned(String id) {

@@ -98,7 +98,7 @@ final class EntityStateMachine<Command>
                 guard,
                 definition.maxActiveCount);
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
-        this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active.pinnedIds()));
+        this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active));
         this.events = new EntityEventHandler<>(key, codec, active);
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(

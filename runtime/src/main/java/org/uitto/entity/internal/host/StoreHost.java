@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.host;
 
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -16,7 +15,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /** Tells the {@link EntityStore} what the commands and events of a group read. */
-record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system, Set<String> pinnedIds)
+record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system, ActiveEntityCache<Command> active)
         implements EntityStore.Host {
     @Override
     public void addRequiredKeys(EntityTable table, Object commandOrEvent, Consumer<Object> keys) {
@@ -41,5 +40,10 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
         var cache = new ActiveEntityCache<>(
                 system, definition.key, definition.behaviors, codec, MutableStateCopier.ofEntities(codec), 1);
         return new EntityEventHandler<>(definition.key, codec, cache).failures()::recovered;
+    }
+
+    @Override
+    public boolean isActive(String entityId) {
+        return active.contains(entityId);
     }
 }

@@ -188,10 +188,17 @@ record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long change
                         write.number()));
     }
 
+    IdTrie<StoredEntity> changesIn(int slice) {
+        return (IdTrie<StoredEntity>) changes.slice(slice);
+    }
+
     /** Returns the changes of a slice that the writes up to {@code writeNumber} have not stored, in any order. */
     List<Map.Entry<String, StoredEntity>> changesAfter(long writeNumber, int slice) {
+        if (changes.slice(slice).size() == 0) {
+            return new ArrayList<>();
+        }
         List<Map.Entry<String, StoredEntity>> found = new ArrayList<>();
-        ((IdTrie<StoredEntity>) changes.slice(slice)).forEach((id, change) -> {
+        changesIn(slice).forEach((id, change) -> {
             if (!change.isWrittenBy(writeNumber)) {
                 found.add(Map.entry(id, change));
             }

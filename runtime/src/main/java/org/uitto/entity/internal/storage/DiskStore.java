@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
@@ -29,6 +30,7 @@ final class DiskStore implements StoredRows.Source {
     /** The stores in use in this JVM, whose changes share a part of the heap. */
     private static final AtomicInteger IN_USE = new AtomicInteger();
 
+    private static final AtomicLong ALL_CHANGE_BYTES = new AtomicLong();
     private static final long SHARED_CHANGE_BYTES = Runtime.getRuntime().maxMemory() / 48;
     private static final long MIN_SHARE_BYTES = 64 << 10;
 
@@ -53,17 +55,20 @@ final class DiskStore implements StoredRows.Source {
     /** The size of the changes that remained after a write that could not serialize all. */
     private long unwritableBytes;
 
+    /** Its part of {@link #ALL_CHANGE_BYTES}. */
+    private long changeBytes;
+
     private int pendingWriteCount;
     private boolean isInUse;
 
-    DiskStore(EntityTypeKey<?> key, KryoCodec kryo, StateStore.Setup setup, Set<String> pinnedIds) {
+    DiskStore(EntityTypeKey<?> key, KryoCodec kryo, StateStore.Setup setup, Predicate<String> isActive) {
         this.key = key;
         this.setup = setup;
         this.provider = setup.stores().provider();
         this.copy = new WorkingCopy(provider, setup.group());
         this.codec = new StoredEntityCodec(kryo);
         this.writer = new ChangeWriter(copy, codec);
-        this.loaded = new LoadedValues(this, pinnedIds);
+        this.loaded = new LoadedValues(this, isActive);
         this.maxTimerCount = (int) Math.max(2, provider.maxChangeBytes() / CHANGE_BYTES_PER_TIMER);
     }
 
@@ -72,8 +77,20 @@ final class DiskStore implements StoredRows.Source {
         return maxTimerCount;
     }
 
-    /** Returns the size at which changes are written, and loaded values evicted. */
+    /** Returns the size at which changes are written: an equal share, or more if the other stores leave room. */
     long maxChangeBytes() {
+        return Math.max(
+                shareBytes(),
+                Math.min(provider.maxChangeBytes(), SHARED_CHANGE_BYTES - ALL_CHANGE_BYTES.get() + changeBytes));
+    }
+
+    private void setChangeBytes(long bytes) {
+        ALL_CHANGE_BYTES.addAndGet(bytes - changeBytes);
+        changeBytes = bytes;
+    }
+
+    /** Returns the size at which loaded values are evicted. */
+    long shareBytes() {
         return Math.min(
                 provider.maxChangeBytes(), Math.max(MIN_SHARE_BYTES, SHARED_CHANGE_BYTES / Math.max(1, IN_USE.get())));
     }
@@ -170,8 +187,9 @@ final class DiskStore implements StoredRows.Source {
             IN_USE.incrementAndGet();
         }
         EntityTable table = trim(committed);
-        boolean isDue = changeBytesOf(table) > maxChangeBytes() + unwritableBytes
-                || table.disk().needsTimers();
+        setChangeBytes(changeBytesOf(table));
+        boolean isDue =
+                changeBytes > maxChangeBytes() + unwritableBytes || table.disk().needsTimers();
         if (isDue && pendingWriteCount == 0) {
             write(table, written -> written);
         }
@@ -209,6 +227,7 @@ final class DiskStore implements StoredRows.Source {
     void close() {
         if (isInUse && !copy.isClosed()) {
             IN_USE.decrementAndGet();
+            setChangeBytes(0);
         }
         copy.close();
         releaseWaiting();

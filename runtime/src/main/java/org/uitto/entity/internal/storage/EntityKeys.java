@@ -66,7 +66,9 @@ final class EntityKeys {
             }
             bytes.put((byte) (c < CONTINUATION ? c : CONTINUATION | (c & SIX_BITS)));
         }
-        return Arrays.copyOf(bytes.array(), bytes.position());
+        byte[] key = new byte[bytes.position()];
+        bytes.get(0, key);
+        return key;
     }
 
     private static String readId(ByteBuffer bytes) {

@@ -28,8 +28,7 @@ public final class EntityStore implements StateStore<EntityTable> {
         /** Adds what a command or an event reads besides its own entity: entity ids, {@link RowKey}s and {@link PageQuery}s. */
         void addRequiredKeys(EntityTable table, Object commandOrEvent, Consumer<Object> keys);
 
-        /** Returns a view of the entities that must stay loaded. */
-        Set<String> pinnedIds();
+        boolean isActive(String entityId);
 
         /** Returns a function for another thread that tries to recover a failed entity. */
         BiFunction<EntityTable, String, EntityTable> newRecovery();
@@ -68,7 +67,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     private DiskStore newStore() {
-        return new DiskStore(key, KryoCodec.get(context.system()), setup(), host.pinnedIds());
+        return new DiskStore(key, KryoCodec.get(context.system()), setup(), host::isActive);
     }
 
     /** Returns {@code empty} in the store that this node uses. */
@@ -97,7 +96,7 @@ public final class EntityStore implements StateStore<EntityTable> {
         CompletionStage<EntityTable> filled;
         if (snapshot.value() instanceof EntityTable table) {
             filled = table.isOnDisk()
-                    ? table.disk().store().copy.submit(() -> opener.fromHandover(table))
+                    ? table.disk().store().copy.submit(() -> opener.fromHandover(table, snapshot.folder()))
                     : store.copy.submit(() -> opener.fromHeap(table));
         } else {
             hasOpenedCheckpoint = true;
@@ -197,7 +196,10 @@ public final class EntityStore implements StateStore<EntityTable> {
                     .warn(
                             "The snapshots of {} copy all its entities from the disk store to the heap, because the group is not upgraded. Update all nodes, then run \"uitto upgrade\".",
                             setup().group());
-            return store.write(table, written -> Saved.of(HeapCopier.copyOf(table, setup().roomCheck())));
+            return store.write(table, written -> {
+                store.copy.purge();
+                return Saved.of(HeapCopier.copyOf(table, setup().roomCheck()));
+            });
         }
 
         return store.write(table, written -> {

@@ -16,6 +16,7 @@ import org.uitto.entity.GroupLayout;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.idempotency.KeyRows;
 import org.uitto.store.internal.rows.Rows;
 import org.uitto.store.internal.rows.StoredRows;
 import scala.collection.immutable.TreeMap;
@@ -209,10 +210,13 @@ public final class EntityTable extends Entities {
                 handover == null ? this : withSplitState(new SplitState(splitState.splits(), convert.apply(handover))));
     }
 
-    /** Returns a copy whose snapshots have no earlier state of an entity in their files. */
+    /** Returns a copy whose snapshots have no earlier state or idempotency key of an entity in their files. */
     public EntityTable purging(int slice, String entityId) {
         return isOnDisk()
-                ? with(records, rows.storedIn(rows.stored().purging(EntityKeys.of(EntityKeys.ENTITY, slice, entityId))))
+                ? with(
+                        records,
+                        rows.purging(EntityKeys.of(EntityKeys.ENTITY, slice, entityId))
+                                .purging(KeyRows.prefixOf(slice, entityId)))
                 : this;
     }
 
@@ -296,7 +300,7 @@ public final class EntityTable extends Entities {
                 && splitState.equals(entities.splitState)
                 && rows.equals(entities.rows)
                 && mailboxes.equals(entities.mailboxes)
-                && (records instanceof HeapRecords own && entities.records instanceof HeapRecords theirs
+                && ((records instanceof HeapRecords own && entities.records instanceof HeapRecords theirs)
                         ? own.isEquivalent(theirs, codec == null ? entities.codec : codec)
                         : this == other);
     }

@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.storage;
 
+import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -32,12 +33,7 @@ final class HeapCopier {
     static EntityTable copyOf(EntityTable table, Runnable roomCheck) {
         return table.mapParts(part -> {
             HeapCopier copier = new HeapCopier(part);
-            for (int slice = part.rangeOrAll().firstSlice();
-                    slice < part.rangeOrAll().endSlice();
-                    slice++) {
-                roomCheck.run();
-                copier.copySlice(slice, Long.MAX_VALUE);
-            }
+            copier.copySlices(part.rangeOrAll().firstSlice(), part.rangeOrAll().endSlice(), () -> { if (copier.lengthBytes >= SAMPLE_BYTES) { copier.lengthBytes = 0; roomCheck.run(); } return true; });
             return copier.copy.with(copier.copy.heap(), part.rows().stored().applyTo(copier.copy.rows()));
         });
     }
@@ -60,28 +56,29 @@ final class HeapCopier {
         BitSet copied = new BitSet();
         for (int i = 0; i < count && lengthBytes < SAMPLE_BYTES; i++) {
             copied.set((runStart + i) % count);
-            copySlice(first + (runStart + i) % count, MAX_SAMPLED_SLICE_BYTES);
+            copySlice(first + (runStart + i) % count);
         }
         isComplete &= copied.cardinality() == count;
         int offset = Math.floorMod(single - first, count);
         if (!copied.get(offset)) {
-            copySlice(first + offset, MAX_SAMPLED_SLICE_BYTES);
+            copySlice(first + offset);
         }
     }
 
-    private void copySlice(int slice, long maxBytes) {
-        long before = lengthBytes;
-        isComplete &= store.copy.read(view -> {
-            view.scan(EntityKeys.startOf(slice), EntityKeys.startOf(slice + 1), (key, value) -> {
-                add(RowKey.ofStoreKey(key), value);
-                return lengthBytes - before < maxBytes;
-            });
-            return lengthBytes - before < maxBytes;
-        });
-        source.disk()
-                .changesAfter(store.writer.lastNumber(), slice)
-                .forEach(change -> add(slice, change.getKey(), change.getValue()));
-    }
+private void copySlice(int slice) {
+ long before = lengthBytes;
+ copySlices(slice, slice + 1, () -> lengthBytes - before < MAX_SAMPLED_SLICE_BYTES);
+}
+
+private void copySlices(int first, int end, BooleanSupplier hasRoom) {
+ isComplete &= store.copy.read(view -> {
+   view.scan(EntityKeys.startOf(first), EntityKeys.startOf(end), (key, value) -> { add(RowKey.ofStoreKey(key), value); return hasRoom.getAsBoolean(); });
+   return hasRoom.getAsBoolean();
+ });
+ for (int slice = first; slice < end; slice++) {
+   for (var change : source.disk().changesAfter(store.writer.lastNumber(), slice)) { add(slice, change.getKey(), change.getValue()); }
+ }
+}
 
     private void add(RowKey key, byte[] value) {
         if (key.kind().equals(EntityKeys.ENTITY)) {

@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.store.internal.StoreView;
 import org.uitto.store.internal.rows.RowKey;
 
@@ -25,15 +27,15 @@ final class LoadedValues {
     private static final int BYTES_PER_ROW = 150;
 
     private final DiskStore store;
-    private final Set<String> pinnedIds;
+    private final Predicate<String> isActive;
     private final Map<Object, Object> values = new HashMap<>();
     private long heapBytes;
     private long writeCount;
 
-    /** @param pinnedIds a view of the entities that stay loaded, because they need their states when they stop */
-    LoadedValues(DiskStore store, Set<String> pinnedIds) {
+    /** @param isActive selects the entities that stay loaded: their states are on the heap anyway, and are needed when they stop */
+    LoadedValues(DiskStore store, Predicate<String> isActive) {
         this.store = store;
-        this.pinnedIds = pinnedIds;
+        this.isActive = isActive;
     }
 
     @Nullable
@@ -76,7 +78,7 @@ final class LoadedValues {
                 .thenApply(done -> () -> {
                     if (writeCount
                             == writesBefore) { // Otherwise a value may be older than a change that was forgotten.
-                        if (heapBytes > store.maxChangeBytes()) {
+                        if (heapBytes > store.shareBytes()) {
                             evict();
                         }
                         present.forEach(this::add);
@@ -120,19 +122,24 @@ final class LoadedValues {
     }
 
     private void evict() {
-        values.keySet().retainAll(pinnedIds);
+        values.keySet().removeIf(key -> !(key instanceof String id && isActive.test(id)));
         heapBytes = 0;
     }
 
-    /** Forgets the values that the changes of {@code written} may have outdated. */
+    /**
+     * Forgets the values that the changes of {@code written} may have outdated. Changes that were written long before their limit, for a
+     * snapshot or a comparison, are probably those of frequently used entities, and stay loaded.
+     */
     void onWritten(DiskRecords written) {
         writeCount++;
         evict();
-        for (String id : pinnedIds) {
-            StoredEntity changed = written.changes().find(store.key.sliceOf(id), id);
-            if (changed != null) {
-                values.put(id, changed);
-            }
+        boolean keepsAll = written.changedBytes() < store.shareBytes() / 2;
+        for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
+            written.changesIn(slice).forEach((id, change) -> {
+                if (keepsAll || isActive.test(id)) {
+                    values.put(id, change);
+                }
+            });
         }
     }
 }

@@ -77,6 +77,11 @@ public final class KeyRows {
                         .array());
     }
 
+    /** Returns what the rows of an entity start with. */
+    public static RowKey prefixOf(int slice, String entityId) {
+        return OUTCOMES.key(slice, prefixOf(entityId));
+    }
+
     static byte[] prefixOf(String entityId) {
         return Arrays.copyOf(hash(entityId), ENTITY_BYTES);
     }

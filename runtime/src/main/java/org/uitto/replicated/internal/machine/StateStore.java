@@ -48,7 +48,7 @@ public interface StateStore<State> {
     /** Returns whether an inherited state is in the store of another group, and must be {@linkplain #open opened} before it is restored. */
     boolean needsOpening(Object inherited);
 
-    /** Returns the state of a snapshot of either kind, in the store that this node uses. */
+    /** Returns the state of a snapshot of either kind, in the store that this node uses. An inherited state needs an unused folder. */
     CompletionStage<State> open(Saved snapshot);
 
     /** Releases an opened state that is never committed. Ignores any other value. */

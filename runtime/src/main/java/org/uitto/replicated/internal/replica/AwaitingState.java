@@ -25,6 +25,7 @@ import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.role.internal.StateMachineNotification.StateReplaced;
 import org.uitto.role.internal.StateMachineNotification.TransferAbandoned;
 import org.uitto.role.internal.StateMachineNotification.TransferBegun;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
  * The phase of a replica whose group inherits its initial state, until it has that state or a snapshot. If neither arrives,
@@ -110,7 +111,8 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     private Behavior<ReplicaInput> onInherited(ReplicaInput.StateInherited inherited) {
         StateStore<State> store = replica.machine.store();
         if (store != null && store.needsOpening(inherited.state())) {
-            inherit(store.open(StateStore.Saved.of(inherited.state())));
+            SnapshotFolders folders = replica.setup.folders();
+            inherit(store.open(new StateStore.Saved(inherited.state(), folders.path(folders.reserve(0)), List.of())));
             return this;
         }
         replica.applied.inherit(inherited.state());

@@ -45,6 +45,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     private final CommandBatchHandler<Command, Event, State> batches;
     private final ClockCorrection<Command, State> clockCorrection;
     private final List<CommandBatch> held = new ArrayList<>();
+    private long lastIndexOfEarlierTerms;
     private boolean isTransferring;
 
     /** Whether Raft waits for the notice that the transfer may proceed. */
@@ -82,6 +83,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         long term = gained.term();
         replica.lineage.giveToBehavior(speculative.lineage());
         Leading<Command, Event, State> leading = new Leading<>(replica, term, speculative);
+        leading.lastIndexOfEarlierTerms = gained.lastIndexOfEarlierTerms();
         replica.leader.onLeaderChanged(term, Optional.of(replica.setup.self()));
         replica.updateLineage();
         replica.machine.lifecycle().onLeading(leading.leadership.mailboxes());
@@ -261,6 +263,12 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     @Override
     void apply(EntryBatch batch) throws CodecException {
         replica.applied.apply(batch, leadership);
+        if (batch.lastIndex() == lastIndexOfEarlierTerms
+                && replica.applied.diskStore().isPresent()) {
+            // The store gets the committed changes, which differ from the speculative ones if an entity has failed in
+            // only one of the two.
+            leadership.startFrom(replica.applied.state());
+        }
     }
 
     @Override

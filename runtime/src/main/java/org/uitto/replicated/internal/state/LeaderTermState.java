@@ -311,6 +311,11 @@ public final class LeaderTermState<Command, Event, State> {
         }
     }
 
+    /** Replaces the speculative state before the first command. */
+    public void startFrom(State committed) {
+        speculative = committed;
+    }
+
     /** Forgets the changes of the speculative state that the store has written. */
     public void trimState() {
         StateStore<State> store = machine.store();

@@ -80,9 +80,9 @@ public final class Rows {
                 : new Rows(rows, stored.with(key, null));
     }
 
-    /** Like {@link #without}, and the files of later snapshots have no earlier value of the row either. */
-    public Rows erased(RowKey key) {
-        return new Rows(rows, stored == null ? null : stored.purging(key)).without(key);
+    /** Returns a copy whose snapshots have no removed or replaced value in their files, of any row whose key starts with {@code prefix}. */
+    public Rows purging(RowKey prefix) {
+        return stored == null ? this : new Rows(rows, stored.purging(prefix));
     }
 
     /** Returns the rows of a resident kind in {@code [from, until)}, in order. The stream is lazy. */

@@ -15,7 +15,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Rows in a store, and the changes to them that are still on the heap. Immutable. */
 public final class StoredRows {
-    /** Never stored: such a change has as its bytes the store key of a row whose old values must be purged. */
+    /** Never stored: such a change has as its bytes the prefix of the store keys whose old values must be purged. */
     private static final RowKind PURGE = new RowKind(15);
 
     /** The store. */
@@ -82,8 +82,7 @@ public final class StoredRows {
         return new StoredRows(source, changes.updated(key, change), heapBytes + change.heapBytes, firstSlice, endSlice);
     }
 
-    /** Returns a copy whose checkpoints have no earlier value of a row in their files. */
-    public StoredRows purging(RowKey key) {
+    StoredRows purging(RowKey key) {
         return with(PURGE.key(key.slice(), key.toStoreKey()), null);
     }
 

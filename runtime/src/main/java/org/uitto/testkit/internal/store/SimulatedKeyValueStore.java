@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -31,7 +32,7 @@ final class SimulatedKeyValueStore implements KeyValueStore {
     private final NavigableMap<byte[], byte[]> oldValues = new TreeMap<>(Arrays::compareUnsigned);
     private Predicate<byte[]> isClipped = key -> false;
     private boolean isClosed;
-    private boolean isCorrupt;
+    private BooleanSupplier isCorrupt = () -> false;
 
     SimulatedKeyValueStore(SimulatedStoreProvider provider) {
         this.provider = provider;
@@ -56,9 +57,9 @@ final class SimulatedKeyValueStore implements KeyValueStore {
         return (int) checksum.getValue();
     }
 
-    /** Makes all further reads of the replica fail. */
-    void corrupt() {
-        isCorrupt = true;
+    /** Makes reads fail while {@code condition} holds. */
+    void corruptWhile(BooleanSupplier condition) {
+        isCorrupt = condition;
     }
 
     private void requireOpen() {
@@ -126,7 +127,8 @@ final class SimulatedKeyValueStore implements KeyValueStore {
 
     @Override
     public void purge(List<byte[]> keys) {
-        keys.forEach(oldValues::remove);
+        keys.forEach(prefix ->
+                oldValues.keySet().removeIf(key -> Arrays.equals(prefix, Arrays.copyOf(key, prefix.length))));
         oldValues.keySet().removeIf(isClipped);
     }
 
@@ -147,7 +149,7 @@ final class SimulatedKeyValueStore implements KeyValueStore {
             requireOpen();
             if (contents == null) {
                 throw new StoreException(StoreException.Kind.CLOSED, "The view is closed", null);
-            } else if (isCorrupt && provider.isInTask()) {
+            } else if (isCorrupt.getAsBoolean()) {
                 throw new StoreException(StoreException.Kind.CORRUPT, "A block has a wrong checksum", null);
             }
             return contents;

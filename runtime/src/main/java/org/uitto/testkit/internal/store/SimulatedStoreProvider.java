@@ -1,5 +1,6 @@
 package org.uitto.testkit.internal.store;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ public final class SimulatedStoreProvider implements StoreProvider {
     private final SeededRandom random;
     private final long maxChangeBytes;
     private final List<SimulatedKeyValueStore> openStores = new ArrayList<>();
+
+    /** False while an invariant inspects a store. */
     private boolean isInTask;
 
     /** Creates the stores of the process that {@code node} runs now. */
@@ -38,10 +41,11 @@ public final class SimulatedStoreProvider implements StoreProvider {
         this.maxChangeBytes = 128L << random.nextInt(8);
     }
 
-    /** Corrupts the working copies. Their replicas notice at their next reads. */
-    public void corrupt() {
+    /** Corrupts the working copies that are read within {@code period}. */
+    public void corrupt(Duration period) {
         world.trace().add("corrupt stores of " + node.id());
-        openStores.forEach(SimulatedKeyValueStore::corrupt);
+        long endNanos = world.nowNanos() + period.toNanos();
+        openStores.forEach(store -> store.corruptWhile(() -> isInTask && world.nowNanos() < endNanos));
     }
 
     @Override
@@ -65,11 +69,6 @@ public final class SimulatedStoreProvider implements StoreProvider {
         if (world.disks().of(node.id()).rejectsWrites()) {
             throw new StoreException(StoreException.Kind.IO, "The simulated disk rejects writes", null);
         }
-    }
-
-    /** Returns false while an invariant inspects a store. */
-    boolean isInTask() {
-        return isInTask;
     }
 
     @Override

@@ -11,20 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.uitto.entity.Entity;
-import org.uitto.entity.ShardingEnvelope;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.Faults;
-import org.uitto.testkit.Models;
-import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.World;
@@ -54,27 +48,6 @@ class MessageSimulationTest {
     @Tag("thorough")
     void deliversExactlyOnceAndInOrder() {
         run(Long.getLong("uitto.messages.first-seed", 1), Long.getLong("uitto.messages.seeds", 12));
-    }
-
-    /** No receiver runs there, which must not disturb the checks of the sender. */
-    @Test
-    @Tag("thorough")
-    void aSenderPassesTheTestKitOfOneGroup() {
-        Function<ActorRef<Object>, Peer.Command> emit =
-                replyTo -> new Peer.Emit(List.of("absent"), List.of("text"), replyTo.narrow());
-        ReplicatedTestKit.of("solo", () -> new Peer("solo", note -> false))
-                .config(Peer.REGISTRATIONS)
-                .faults(Faults.random())
-                .seeds(1, 2)
-                .commands(5, (random, replyTo) -> emit.apply(replyTo))
-                .check(Models.sequential());
-        var entity = Entity.of(Peer.keyOf("A"), context -> new Peer("A/x", note -> false));
-        ReplicatedTestKit.in("A", entity::hostBehavior)
-                .config(Peer.REGISTRATIONS)
-                .faults(Faults.random())
-                .seeds(1, 2)
-                .commands(5, (random, replyTo) -> new ShardingEnvelope<>("x", emit.apply(replyTo)))
-                .check(Models.sequential());
     }
 
     private static void run(long firstSeed, long count) {

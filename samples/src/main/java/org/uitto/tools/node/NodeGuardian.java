@@ -17,6 +17,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -111,7 +112,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(
-                                        () -> NodeRoutes.serve(system, node, actors), system.executionContext())
+                                        () -> NodeRoutes.serve(system, node, actors),
+                                        system.dispatchers().lookup(DispatcherSelector.blocking()))
                                 .thenCompose(served -> served),
                         (address, failure) -> new PagesServed(address == null ? Optional.empty() : address, failure));
     }

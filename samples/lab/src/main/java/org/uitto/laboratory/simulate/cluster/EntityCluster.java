@@ -66,6 +66,7 @@ final class EntityCluster extends SimulatedCluster {
                         .proxy(setup.proxy())
                         .sessions(new ClusterSettings.SessionBounds(setup.sessionExpiry(), 1_000))
                         .keepsEvents(setup.keepsEvents())
+                        .diskStoreChance(Math.floorMod(world.seed(), 3) / 2.0)
                         .initialVersion(setup.initialVersion())
                         .comparesStates(setup.comparesStates()));
         this.setup = setup;

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.cluster;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
@@ -13,6 +14,7 @@ import org.uitto.replicated.ReplicationException;
 final class Rebuilds {
     private final EntityCluster cluster;
     private final Map<String, Integer> counts = new TreeMap<>();
+    private Duration pause = Duration.ZERO;
     private boolean isRunning;
     private boolean isStopping;
 
@@ -39,9 +41,14 @@ final class Rebuilds {
                                         failure);
                     }
                     isRunning = false;
-                    if (!isStopping) {
-                        start();
-                    }
+                    // Each rebuild adds to the history that the next one reads, so a long outage would take very many
+                    // steps.
+                    pause = pause.plusMillis(10);
+                    cluster.world().after(pause, () -> {
+                        if (!isStopping) {
+                            start();
+                        }
+                    });
                 }));
     }
 

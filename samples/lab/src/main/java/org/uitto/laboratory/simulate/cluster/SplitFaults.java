@@ -39,6 +39,7 @@ final class SplitFaults {
         ONE_WAY_CUT,
         STALLED_DISK,
         LOST_DISK,
+        CORRUPT_STORE,
         SNAPSHOT,
         BACKUP,
         ERASURE,
@@ -139,6 +140,10 @@ final class SplitFaults {
             case BAD_NETWORK ->
                 during(() -> network.conditions(BAD_CONDITIONS), () -> network.conditions(usualConditions));
             case LOST_DISK -> inject(Fault.LOST_DISK, losesDisk, 0);
+            case CORRUPT_STORE ->
+                cluster.processOf(losesDisk)
+                        .filter(process -> cluster.setup().members().size() > 1)
+                        .ifPresent(process -> process.storeProvider().corrupt(duration()));
             case SNAPSHOT ->
                 machines.forEach(each -> cluster.tell(each, group.id(), new ReplicaInput.TakeSnapshot(ignored())));
             case LEADER_TRANSFER -> cluster.faults().handOver();

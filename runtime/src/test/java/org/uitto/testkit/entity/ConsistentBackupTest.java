@@ -65,7 +65,7 @@ class ConsistentBackupTest {
             anyWallet(run)
                     .<Long>ask(
                             replyTo -> new Pay(anyWallet(run), run.random().between(1, 1_000_000), replyTo), TIMEOUT);
-            run.cluster().world().after(Duration.ofMillis(80), () -> pay(run, count - 1, isRunning));
+            run.cluster().world().after(Duration.ofMillis(30), () -> pay(run, count - 1, isRunning));
         }
     }
 
@@ -110,11 +110,15 @@ class ConsistentBackupTest {
         run.cluster().settings().configure(machine, run.cluster().nodes());
         Raft operator =
                 run.cluster().startProcess(machine, SimulatedProcess::raft).raft();
-        run.cluster()
-                .nodes()
-                .forEach(node -> run.cluster()
-                        .faults()
-                        .slowLink(machine, node, Duration.ofMillis(run.random().between(1, 150))));
+        // The backup reaches the two leaders at different times, between which messages would pass.
+        List<NodeId> nodes = run.cluster().nodes();
+        for (int i = 0; i < TYPES.size(); i++) {
+            run.await(run.cluster()
+                    .client()
+                    .operations()
+                    .transferLeadership(TYPES.get(i).group(), Optional.of(nodes.get(i)), TIMEOUT));
+        }
+        run.cluster().faults().slowLink(machine, nodes.get(1), Duration.ofMillis(150));
         AtomicBoolean isFirst = new AtomicBoolean(true);
         run.cluster().dropIf((from, message) -> {
             if (from.equals(machine) && message instanceof ReplicaInput.CommandBatch && isFirst.getAndSet(false)) {

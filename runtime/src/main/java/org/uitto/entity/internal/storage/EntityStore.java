@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.openjdk.jmh.annotations.Setup;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoCodec;

@@ -84,7 +84,10 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         try {
             replica.notices.restore(restored);
         } catch (Throwable e) {
-            return onRestoreFailed(restored, StageFailures.causeOf(e));
+            Throwable cause = StageFailures.causeOf(e);
+            return onRestoreFailed(
+                    restored,
+                    GroupMemoryLimit.isOutOfMemory(cause) ? cause : ApplicationExceptionPolicy.contain(cause));
         }
         if (replica.repair.isLost()) {
             replica.repair.onReplaced(Math.max(restored.index(), replica.highestIndex), false);
@@ -107,7 +110,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         } else if (cause instanceof ConfigurationException) {
             return fail(subject + " was written with the disk store. " + cause.getMessage(), cause);
         }
-        return fail(subject, "restored", ApplicationExceptionPolicy.contain(cause));
+        return fail(subject, "restored", cause);
     }
 
     /** The log is intact, so a replica with corrupt files keeps its vote, and only needs another snapshot. */

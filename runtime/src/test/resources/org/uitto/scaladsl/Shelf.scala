@@ -99,7 +99,7 @@ object Shelf {
   }
 
   /** The replies of `forms` on an empty shelf. */
-  val replies: List[Int] = List(1, 2, 2, 1, 1, 1, 1, 1, 1, 1, 0, 0, 0, 0, 0, 0)
+  val replies: List[Int] = List(1, 2, 2, 1, 1, 1, 1, 1, 1, 1, 0, 0, 0, 1, 0, 0, 0)
 
   private def forms(replyTo: ActorRef[Int]): List[Effect[Event, State]] = List[Effect[Event, State]](
     Effect.persist(Added(1)).thenReply(replyTo)(state => state.size),
@@ -116,8 +116,6 @@ object Shelf {
     Effect.none.thenRun(state => replyTo ! state.size),
     Effect.none.thenReply(replyTo)(_.size),
     Effect.persist(Added(1)).thenSend(EntityTypeKey[Command]("Shelf"), "other", Expire).thenReply(replyTo)(_.size),
-    Effect.persist(Added(1)).thenSend(classOf[Command], "shelf", Expire),
-    Effect.none.thenSend(EntityTypeKey[Command]("Shelf"), "other", Expire),
     Effect.none[Event, State].thenRun((state: State) => replyTo ! state.size).thenStop(),
     Effect.stop().thenReply(replyTo)(_ => 0),
     Effect.reply(replyTo)(0))
@@ -127,6 +125,9 @@ object Shelf {
     List(Effect.noReply(), Effect.unhandled.thenNoReply(), Effect.persist(Cleared).thenNoReply())
   def stashing(replyTo: ActorRef[Int]): List[ReplyEffect[Event, State]] =
     List(Effect.stash(), Effect.persist(Cleared).thenReply(replyTo)((_: State) => 0).thenUnstashAll())
+  def sending: List[Effect[Event, State]] = List(
+    Effect.persist(Added(1)).thenSend(classOf[Command], "shelf", Expire),
+    Effect.none.thenSend(EntityTypeKey[Command]("Shelf"), "other", Expire))
   def unstashing: List[Effect[Event, State]] = List(Effect.unstashAll(), Effect.persist(Cleared).thenUnstashAll())
   def passivate(entity: EntityContext[Command], self: ActorRef[Command]): Unit = entity.shard ! ClusterSharding.Passivate(self)
   // Overloads of these Java methods would keep Scala 2.13 from inferring the parameter types.

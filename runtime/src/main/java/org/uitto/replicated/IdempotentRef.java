@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.StatusReply;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
@@ -47,13 +48,14 @@ public final class IdempotentRef<Command> implements InternalRecipientRef<Comman
 
     /** Sends a command and waits for the reply. After any failure, it is safe to send it again. */
     public <Reply> CompletionStage<Reply> ask(Function<ActorRef<Reply>, Command> command, Duration timeout) {
-        return AskPattern.ask(this, command::apply, timeout, system.scheduler());
+        return CompletionStageConverter.of(system, AskPattern.ask(this, command::apply, timeout, system.scheduler()));
     }
 
     /** Like {@link #ask}, but unwraps a {@link StatusReply}. An error reply is repeated like any other. */
     public <Reply> CompletionStage<Reply> askWithStatus(
             Function<ActorRef<StatusReply<Reply>>, Command> command, Duration timeout) {
-        return AskPattern.askWithStatus(this, command::apply, timeout, system.scheduler());
+        return CompletionStageConverter.of(
+                system, AskPattern.askWithStatus(this, command::apply, timeout, system.scheduler()));
     }
 
     /** Returns the provider of the references for asks. Not for users. */

@@ -1,9 +1,9 @@
 package org.uitto.entity.internal.storage;
 
-import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.store.internal.rows.RowKey;
 
@@ -33,7 +33,13 @@ final class HeapCopier {
     static EntityTable copyOf(EntityTable table, Runnable roomCheck) {
         return table.mapParts(part -> {
             HeapCopier copier = new HeapCopier(part);
-            copier.copySlices(part.rangeOrAll().firstSlice(), part.rangeOrAll().endSlice(), () -> { if (copier.lengthBytes >= SAMPLE_BYTES) { copier.lengthBytes = 0; roomCheck.run(); } return true; });
+            copier.copySlices(part.rangeOrAll().firstSlice(), part.rangeOrAll().endSlice(), () -> {
+                if (copier.lengthBytes >= SAMPLE_BYTES) {
+                    copier.lengthBytes = 0;
+                    roomCheck.run();
+                }
+                return true;
+            });
             return copier.copy.with(copier.copy.heap(), part.rows().stored().applyTo(copier.copy.rows()));
         });
     }
@@ -65,20 +71,25 @@ final class HeapCopier {
         }
     }
 
-private void copySlice(int slice) {
- long before = lengthBytes;
- copySlices(slice, slice + 1, () -> lengthBytes - before < MAX_SAMPLED_SLICE_BYTES);
-}
+    private void copySlice(int slice) {
+        long before = lengthBytes;
+        copySlices(slice, slice + 1, () -> lengthBytes - before < MAX_SAMPLED_SLICE_BYTES);
+    }
 
-private void copySlices(int first, int end, BooleanSupplier hasRoom) {
- isComplete &= store.copy.read(view -> {
-   view.scan(EntityKeys.startOf(first), EntityKeys.startOf(end), (key, value) -> { add(RowKey.ofStoreKey(key), value); return hasRoom.getAsBoolean(); });
-   return hasRoom.getAsBoolean();
- });
- for (int slice = first; slice < end; slice++) {
-   for (var change : source.disk().changesAfter(store.writer.lastNumber(), slice)) { add(slice, change.getKey(), change.getValue()); }
- }
-}
+    private void copySlices(int first, int end, BooleanSupplier hasRoom) {
+        isComplete &= store.copy.read(view -> {
+            view.scan(EntityKeys.startOf(first), EntityKeys.startOf(end), (key, value) -> {
+                add(RowKey.ofStoreKey(key), value);
+                return hasRoom.getAsBoolean();
+            });
+            return hasRoom.getAsBoolean();
+        });
+        for (int slice = first; slice < end; slice++) {
+            for (var change : source.disk().changesAfter(store.writer.lastNumber(), slice)) {
+                add(slice, change.getKey(), change.getValue());
+            }
+        }
+    }
 
     private void add(RowKey key, byte[] value) {
         if (key.kind().equals(EntityKeys.ENTITY)) {

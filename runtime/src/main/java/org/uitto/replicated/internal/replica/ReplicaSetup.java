@@ -17,8 +17,8 @@ import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.AgreedProtocolVersion;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.StateMachineNotification;
-import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.Stores;
+import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
  * The parameters of a replica.

@@ -52,9 +52,9 @@ import org.uitto.role.internal.StateMachineNotification;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
 import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.store.internal.Stores;
 import org.uitto.store.internal.snapshot.SnapshotDisk;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
-import org.uitto.store.internal.Stores;
 
 /** Runs one replica of {@link Words}. The test acts as the Raft layer below it and as the proxies above it. */
 public final class ReplicaHarness implements AutoCloseable {

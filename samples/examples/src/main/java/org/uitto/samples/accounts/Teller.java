@@ -69,7 +69,8 @@ public final class Teller {
                         .mapAsync(1, name -> hasOnlyMessagesSince(name, startNanos))
                         .takeWhile(isDone -> !isDone))
                 .completionTimeout(TIMEOUT)
-                .run(system);
+                .run(system)
+                .thenApplyAsync(done -> done, system.executionContext());
     }
 
     private CompletionStage<Boolean> hasOnlyMessagesSince(String group, long startNanos) {
@@ -84,7 +85,8 @@ public final class Teller {
 
     /** Completes the numbered transfers of an account, in order. It is safe to repeat. */
     public CompletionStage<Done> finish(String from) {
-        return Source.completionStage(account(from).<State>ask(Account.Look::new, TIMEOUT))
+        return Source.single(account(from))
+                .mapAsync(1, sender -> sender.<State>ask(Account.Look::new, TIMEOUT))
                 .mapConcat(State::onTheWay)
                 .mapAsync(
                         1,
@@ -95,7 +97,8 @@ public final class Teller {
                         1,
                         transfer ->
                                 account(from).<Long>askWithStatus(replyTo -> new Settle(transfer, replyTo), TIMEOUT))
-                .run(system);
+                .run(system)
+                .thenApplyAsync(done -> done, system.executionContext());
     }
 
     /** Completes the numbered transfers of all accounts, and waits for the others. Stored data that may have such transfers needs this once. */

@@ -86,8 +86,11 @@ public final class Teller {
     /** Completes the numbered transfers of an account, in order. It is safe to repeat. */
     public CompletionStage<Done> finish(String from) {
         return Source.single(account(from))
-                .mapAsync(1, sender -> sender.<State>ask(Account.Look::new, TIMEOUT))
-                .mapConcat(State::onTheWay)
+                .mapAsync(
+                        1,
+                        sender -> sender.<State>ask(Account.Look::new, TIMEOUT)
+                                .thenApplyAsync(State::onTheWay, system.executionContext()))
+                .mapConcat(transfers -> transfers)
                 .mapAsync(
                         1,
                         transfer -> account(transfer.to())
@@ -95,8 +98,9 @@ public final class Teller {
                                 .thenApplyAsync(balance -> transfer, system.executionContext()))
                 .mapAsync(
                         1,
-                        transfer ->
-                                account(from).<Long>askWithStatus(replyTo -> new Settle(transfer, replyTo), TIMEOUT))
+                        transfer -> account(from)
+                                .<Long>askWithStatus(replyTo -> new Settle(transfer, replyTo), TIMEOUT)
+                                .thenApplyAsync(balance -> transfer, system.executionContext()))
                 .run(system)
                 .thenApplyAsync(done -> done, system.executionContext());
     }

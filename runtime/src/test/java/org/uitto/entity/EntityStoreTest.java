@@ -191,6 +191,24 @@ class EntityStoreTest {
         assertFalse(isStored.test(keyPrefix));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repairsAnEqualStateWithOtherBytesOnlyOnce(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        NodeId node = cluster.follower();
+        cluster.diverging = node;
+        cluster.restart(node);
+        cluster.settle();
+
+        for (int i = 0; i < 2; i++) {
+            cluster.write(List.of("id"), "WRONG");
+            cluster.settle();
+        }
+
+        assertEquals(Optional.empty(), cluster.statusOf(node).group().trouble());
+        assertEquals("WRONG wrong", cluster.showOn(node, "id"));
+    }
+
     /** The large state is compared in samples. */
     @ParameterizedTest
     @CsvSource({"false, 1", "true, 1", "true, 200"})

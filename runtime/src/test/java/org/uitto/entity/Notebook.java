@@ -88,6 +88,19 @@ final class Notebook extends ReplicatedBehavior<Notebook.Command, Notebook.Writt
             all = List.copyOf(all);
             ofClasses.raiseIf(Fault.STATE_CONSTRUCTOR, all.contains(POISON));
         }
+
+        /** Ignores case, so that equal states can have different bytes. */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Lines lines
+                    && all.size() == lines.all.size()
+                    && all.toString().equalsIgnoreCase(lines.all.toString());
+        }
+
+        @Override
+        public int hashCode() {
+            return all.size();
+        }
     }
 
     private final String id;

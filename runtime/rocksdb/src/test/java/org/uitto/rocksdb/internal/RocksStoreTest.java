@@ -154,6 +154,21 @@ class RocksStoreTest {
     }
 
     @Test
+    void aPurgeCoversTheKeysWithAPrefix() throws IOException {
+        store.write(batch -> List.of("a", "z").forEach(key -> batch.put(bytes(key), bytes("kept"))));
+        fill(1, "secret");
+        store.checkpoint("g/1");
+        store.write(batch -> batch.delete(key(0)));
+        List<String> erased = List.of("secret0;");
+        assertEquals(erased, foundInFiles(erased));
+
+        store.purge(List.of(bytes("key")));
+        store.checkpoint("g/1");
+
+        await().ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
+    }
+
+    @Test
     void clippedDataIsPurgedEvenAfterARestart() {
         fill(1000, "value");
         store.clip(key(400), key(402));

@@ -116,6 +116,10 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         }
     }
 
+    public int sampleNumber() {
+        return Math.max(0, sampleNumber);
+    }
+
     /** Stops participating in comparisons, because checksums of this state are meaningless. */
     public void withdraw() {
         applied.observe((array, offset, length) -> {});

@@ -57,6 +57,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                         : fail("The committed entries " + batch, "applied", ApplicationExceptionPolicy.contain(e));
             }
             last = batch.last();
+            checkReplacement();
         }
         onApplied(last);
         replica.snapshots.applied(EntryBatch.lengthBytesOf(committed.batches()));
@@ -169,8 +170,13 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         Behavior<ReplicaInput> next = onSnapshotRestored(replaced.restored());
         if (next instanceof Applying) {
             replica.repair.onReplaced(replica.highestIndex, false);
+            checkReplacement();
         }
         return next;
+    }
+
+    private void checkReplacement() {
+        replica.notices.replacement.onApplied(getContext().getSystem());
     }
 
     private boolean isEqual(State one, State other) {

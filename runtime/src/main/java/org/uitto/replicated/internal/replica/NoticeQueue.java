@@ -24,6 +24,7 @@ final class NoticeQueue<State> {
     /** Committed entries are loaded in portions of about this size. */
     private static final int PORTION_BYTES = 64 << 10;
 
+    final ReplacementCheck<State> replacement;
     private final ReplicaContext<?, ?, State> replica;
     private final Deque<StateMachineNotification> notices = new ArrayDeque<>();
 
@@ -35,6 +36,7 @@ final class NoticeQueue<State> {
 
     NoticeQueue(ReplicaContext<?, ?, State> replica) {
         this.replica = replica;
+        this.replacement = new ReplacementCheck<>(replica);
     }
 
     void add(StateMachineNotification notice) {
@@ -119,6 +121,9 @@ final class NoticeQueue<State> {
             opened = OpenedSnapshot.open(
                     restored.bytes(), replica.codec, store, replica.setup.folders(), replica.memory::requireRoom);
             if (opened != null) {
+                if (notices.peek() instanceof StateReplaced && replica.applied.isComparable()) {
+                    opened = opened.thenCombine(replacement.start(), (snapshot, sampled) -> snapshot);
+                }
                 var unused = opened.whenComplete((result, failure) -> replica.execute(() -> {}));
             }
         }

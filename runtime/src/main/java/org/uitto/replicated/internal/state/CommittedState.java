@@ -159,7 +159,7 @@ public final class CommittedState<Event, State> {
     }
 
     /** Returns the whole state; or, if that is on disk, the sample with this number. */
-    private CompletionStage<StateStore.Sample<State>> sample(int number) {
+    public CompletionStage<StateStore.Sample<State>> sample(int number) {
         return diskStore()
                 .map(store -> store.sample(state, number))
                 .orElseGet(() -> CompletableFuture.completedFuture(new StateStore.Sample<>(state, true)));

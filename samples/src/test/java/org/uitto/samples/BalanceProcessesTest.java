@@ -177,7 +177,7 @@ class BalanceProcessesTest {
                 .until(() -> run(cluster, "nodes").out(), condition));
     }
 
-    /** Runs no command that changes anything. The first three nodes share two zones. */
+    /** No command moves a replica. The first three nodes share two zones. */
     @Test
     void aClusterGrowsRepairsItselfAndSurvivesTheLossOfAZone() throws Exception {
         LocalCluster.Options options = new LocalCluster.Options(
@@ -230,6 +230,9 @@ class BalanceProcessesTest {
                 System.out.println(sum + " deposits, the slowest in " + deposits.millis(1_000) + " ms");
                 assertEquals(List.of(), List.copyOf(deposits.failures));
                 assertEquals(deposits.nanos.size(), sum);
+                await().until(() -> Files.readString(cluster.outputOf("a")).contains("has deleted its data of group"));
+                assertEquals(0, run(cluster, "nodes", "pause").exitCode());
+                awaitNodes(cluster, out -> out.contains("is paused"));
             } finally {
                 ActorSystems.stop(client);
             }

@@ -142,6 +142,20 @@ public final class MembershipOperation {
                 && !change.isUnderWayIn(current);
     }
 
+    /**
+     * A planned change also names the voters that stay, because another change may reach the leader first. The leader then keeps them or,
+     * if one has left, refuses. So the two changes cannot shrink the group.
+     */
+    private MembershipChange requestFor(Configuration current) {
+        MembershipChange request = change;
+        for (NodeId voter : change.votersAfter(current)) {
+            if (planned.isPresent() && !change.voters().containsKey(voter)) {
+                request = request.promoting(voter);
+            }
+        }
+        return request;
+    }
+
     private CompletionStage<MembershipOutcome> startAt(Leader leader) {
         Optional<Configuration> current = Optional.of(leader.status().configuration());
         if (isOutdated(leader.status().configuration())) {
@@ -169,7 +183,7 @@ public final class MembershipOperation {
                 .askAsOperator(
                         adminClient.replicaPath(group, leader.contact()),
                         MembershipOutcome.class,
-                        replyTo -> new ChangeMembers(change, replyTo),
+                        replyTo -> new ChangeMembers(requestFor(leader.status().configuration()), replyTo),
                         requestTimeout())
                 .handle((reply, failure) -> OperatorRefusedException.reasonIn(failure)
                         .map(reason -> MembershipOutcome.of(Result.REFUSED, reason + "."))

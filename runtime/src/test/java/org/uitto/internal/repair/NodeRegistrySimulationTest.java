@@ -7,19 +7,25 @@ import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
 import static org.uitto.internal.repair.RepairCluster.n;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.balance.BalancePlan.Move;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Membership changes by an operator, with automatic balancing off and configuration files that are never edited. */
@@ -40,6 +46,31 @@ class NodeRegistrySimulationTest {
                 MembershipOutcome.Result.DONE,
                 cluster.join(cluster.operator().changeMembers("g0", change, Duration.ofSeconds(20)))
                         .result());
+    }
+
+    /** Both moves pass their check of the voters before either request reaches the leader. */
+    @Test
+    void simultaneousMovesDoNotShrinkAGroup() {
+        cluster.run(5);
+        var balancing = cluster.operator().balancing();
+        var voters = cluster.configuration(new GroupId("g0")).voters();
+        var coming = new TreeMap<>(Map.of(n(4), SimulatedCluster.addressOf(n(4))));
+        List<ReplicaInput> requests = new ArrayList<>();
+        cluster.dropIf(
+                (from, message) -> message instanceof ReplicaInput.ChangeMembers request && requests.add(request));
+        for (NodeId leaving : List.of(n(1), n(2))) {
+            cluster.join(balancing.carryOut(
+                    new Move("g0", voters, coming, new TreeSet<>(Set.of(leaving)), Optional.empty()), TIMEOUT));
+        }
+        assertEquals(2, requests.size());
+
+        GroupId group = cluster.groups.get(0);
+        for (ReplicaInput request : requests) {
+            cluster.tell(cluster.leaderOf(group).orElseThrow(), group, request);
+            cluster.run(5);
+        }
+
+        assertEquals(Set.of(n(2), n(3), n(4)), cluster.configuration(group).voters());
     }
 
     @Test

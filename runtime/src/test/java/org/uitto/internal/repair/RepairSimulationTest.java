@@ -256,33 +256,39 @@ class RepairSimulationTest {
     @Timeout(1_800)
     @Test
     void aHundredNodesRegainFullReplication() {
-        RepairCluster cluster = RepairCluster.of(1, 100, 0);
+        int nodeCount = Integer.getInteger("uitto-repair.nodes", 100);
+        RepairCluster cluster = RepairCluster.of(1, nodeCount, 0);
         // The shortest silence with the default intervals.
         Duration silence = Duration.ofSeconds(50);
         cluster.settings()
                 .bootstrapDelay(Duration.ZERO)
                 .repair(node -> new RepairSettings(Optional.of(cluster.zoneOf(node)), true, silence));
         cluster.nodes().forEach(cluster::start);
-        NodeId lost = n(50);
-        for (int i = 0; i < 3_000; i++) {
+        NodeId lost = n(nodeCount / 2);
+        for (int i = 0; i < 30 * nodeCount; i++) {
             int first = i;
             List<NodeId> hosts = new ArrayList<>(IntStream.range(first, first + 3)
-                    .mapToObj(at -> n(1 + at % 100))
+                    .mapToObj(at -> n(1 + at % nodeCount))
                     .toList());
             ReplicatedActor<?> actor = ReplicatedActor.of("g" + i, Counter::new)
                     .withInitialAddresses(
                             hosts.stream().collect(Collectors.toMap(NodeId::value, SimulatedCluster::addressOf)));
             if (hosts.contains(lost)) {
-                IntStream.range(0, 6).forEach(spare -> hosts.add(n(1 + (55 + first / 100 * 3 + spare) % 100)));
+                IntStream.range(0, 6)
+                        .forEach(spare ->
+                                hosts.add(n(1 + (nodeCount / 2 + 5 + first / nodeCount * 3 + spare) % nodeCount)));
             }
-            hosts.forEach(node ->
-                    cluster.world().node(node).execute(() -> cluster.raft(node).start(actor)));
+            hosts.stream()
+                    .distinct()
+                    .forEach(node -> cluster.world()
+                            .node(node)
+                            .execute(() -> cluster.raft(node).start(actor)));
             cluster.groups.add(new GroupId("g" + i));
         }
         cluster.await(() -> cluster.groups.stream()
                         .allMatch(group -> cluster.leaderOf(group).isPresent())
                 && cluster.status()
-                        .filter(status -> status.nodes().size() == 100)
+                        .filter(status -> status.nodes().size() == nodeCount)
                         .isPresent());
         assertEquals(90, cluster.replicasOn(lost));
 

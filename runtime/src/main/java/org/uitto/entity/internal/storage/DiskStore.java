@@ -6,11 +6,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoCodec;
@@ -199,16 +201,20 @@ final class DiskStore implements StoredRows.Source {
     /** Writes the committed state in the background, and runs {@code then} while the store has exactly that state. */
     <T> CompletionStage<T> write(EntityTable table, Function<ChangeWriter.Write, T> then) {
         pendingWriteCount++;
+        AtomicBoolean isWritten = new AtomicBoolean();
         return copy.submit(() -> {
-            try {
-                ChangeWriter.Write written = writer.write(table);
-                setup.replica().execute(() -> onWritten(table, written));
-                return then.apply(written);
-            } catch (StoreException e) {
-                report(e);
-                throw e;
-            }
-        });
+                    ChangeWriter.Write written = writer.write(table);
+                    isWritten.set(true);
+                    setup.replica().execute(() -> onWritten(table, written));
+                    return then.apply(written);
+                })
+                .whenComplete((result, failure) -> {
+                    // Commands would wait forever for a write that has failed, whatever the cause.
+                    if (failure != null
+                            && (!isWritten.get() || StageFailures.causeOf(failure) instanceof StoreException)) {
+                        report(StoreException.of(failure));
+                    }
+                });
     }
 
     private void onWritten(EntityTable table, ChangeWriter.Write written) {

@@ -130,7 +130,7 @@ public final class Operations {
      */
     public CompletionStage<ErasureStatus> erasureStatus(String name, Optional<String> entityId, Duration timeout) {
         GroupId group = new GroupId(name);
-        return nodes.contacts(timeout).thenCompose(all -> {
+        return nodes.possibleHolders(timeout).thenCompose(all -> {
             ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), all, timeout);
             return hosting.eventPages(group).committedIndex().thenCompose(query::run);
         });

@@ -67,6 +67,7 @@ public record ErasureQuery(
     private CompletionStage<ErasureStatus> askMembers(Configuration configuration, long erasureIndex) {
         List<CompletableFuture<Optional<Outstanding>>> replies = new ArrayList<>();
         Set<String> others = new LinkedHashSet<>(search.contacts().apply(group).all());
+        others.addAll(nodes);
         for (NodeId node : configuration.members().keySet()) {
             replies.add(askMember(node, configuration.contactOf(node), erasureIndex));
             configuration.contactOf(node).ifPresent(others::remove);

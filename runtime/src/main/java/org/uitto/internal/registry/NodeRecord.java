@@ -9,20 +9,31 @@ import org.uitto.log.NodeId;
  *
  * @param isListed whether it is in {@code uitto.members}
  * @param isForgotten whether it has left the cluster; the entry then stays, to supersede the older ones
+ * @param isDisposed whether an operator has forgotten it, and so takes care of its disk
  * @param version orders the entries of this node; 0 if it is only named in a setting or in the configuration of a group
  */
 public record NodeRecord(
-        NodeId id, String address, Optional<String> zone, boolean isListed, boolean isForgotten, long version) {
+        NodeId id,
+        String address,
+        Optional<String> zone,
+        boolean isListed,
+        boolean isForgotten,
+        boolean isDisposed,
+        long version) {
     public NodeRecord {
         AdminClient.parseAddress(address);
     }
 
     /** Returns an entry that supersedes this one. */
     public NodeRecord next(boolean forgotten) {
-        return new NodeRecord(id, address, zone, isListed, forgotten, version + 1);
+        return new NodeRecord(id, address, zone, isListed, forgotten, false, version + 1);
+    }
+
+    NodeRecord disposed() {
+        return new NodeRecord(id, address, zone, isListed, true, true, version + 1);
     }
 
     NodeRecord withVersion(long other) {
-        return new NodeRecord(id, address, zone, isListed, isForgotten, other);
+        return new NodeRecord(id, address, zone, isListed, isForgotten, isDisposed, other);
     }
 }

@@ -39,6 +39,7 @@ public final class NodeRegistry {
                         settings.repair().zone(),
                         settings.members().contactOf(id).isPresent(),
                         false,
+                        false,
                         1));
         own.map(Registry::of).ifPresent(this::merge);
     }

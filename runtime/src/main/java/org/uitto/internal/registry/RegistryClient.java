@@ -109,15 +109,22 @@ public final class RegistryClient implements ClusterNodes {
                 .thenAccept(found -> registry.merge(merged(found)));
     }
 
-    /** Returns the addresses of the cluster's nodes. A client that has no registry yet asks for it first. */
-    public CompletionStage<List<String>> contacts(Duration timeout) {
+    /** Returns the addresses of all nodes that may have data, also those forgotten automatically. A client that has no registry yet asks for it first. */
+    public CompletionStage<List<String>> possibleHolders(Duration timeout) {
         if (registry.fingerprint() != 0 || !settings.repair().monitorsNodes()) {
-            return completedFuture(registry.contacts());
+            return completedFuture(knownHolders());
         }
         return reports(allAddresses(), timeout).thenApply(found -> {
             registry.merge(merged(found));
-            return registry.contacts();
+            return knownHolders();
         });
+    }
+
+    private List<String> knownHolders() {
+        Stream<String> silent = registry.value().nodes().values().stream()
+                .filter(node -> node.isForgotten() && !node.isDisposed())
+                .map(NodeRecord::address);
+        return Stream.concat(registry.contacts().stream(), silent).distinct().toList();
     }
 
     private List<String> allAddresses() {
@@ -192,7 +199,7 @@ public final class RegistryClient implements ClusterNodes {
                     } else if (up.containsKey(node)) {
                         throw new IllegalStateException("Node " + node + " is responsive. Drain and stop it first.");
                     }
-                    return known.merge(Registry.of(record.next(true)));
+                    return known.merge(Registry.of(record.disposed()));
                 },
                 timeout);
     }

@@ -34,7 +34,8 @@ public final class RegistryKryoRegistrar implements KryoRegistrar {
         KryoLimits limits = registrations.limits();
         WireFormat<?> ref = WireFormat.ref(registrations.actorRefs());
         WireFormat<?> ids = NODE.list(limits, 1);
-        WireFormat<NodeRecord> node = fields(NodeRecord.class, NODE, TEXT, TEXT.optional(), BOOLEAN, BOOLEAN, VAR_LONG);
+        WireFormat<NodeRecord> node =
+                fields(NodeRecord.class, NODE, TEXT, TEXT.optional(), BOOLEAN, BOOLEAN, BOOLEAN, VAR_LONG);
         WireFormat<Registry> registry = fields(
                 Registry.class,
                 WireFormat.map(NODE, node, TreeMap::new, limits, 1),

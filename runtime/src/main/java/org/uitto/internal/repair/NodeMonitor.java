@@ -229,6 +229,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
                         Optional.empty(),
                         settings.members().contactOf(node).isPresent(),
                         false,
+                        false,
                         0)));
             } else if (known.isForgotten() && members.containsKey(node)) {
                 registry.merge(Registry.of(known.next(false)));

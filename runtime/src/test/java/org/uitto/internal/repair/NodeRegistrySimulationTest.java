@@ -3,6 +3,7 @@ package org.uitto.internal.repair;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
 import static org.uitto.internal.repair.RepairCluster.n;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.balance.BalancePlan.Move;
+import org.uitto.internal.registry.RegistryClient;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -160,5 +162,19 @@ class NodeRegistrySimulationTest {
         cluster.join(cluster.operator().nodes().forget(n(5), TIMEOUT));
 
         assertFalse(cluster.raft(n(1)).operations().contacts().contains("n5:1"));
+    }
+
+    @Test
+    void anErasureAsksASilentNodeUntilAnOperatorForgetsIt() {
+        cluster.run(10);
+        cluster.kill(n(5));
+        cluster.run(120);
+        RegistryClient nodes = (RegistryClient) cluster.raft(n(1)).operations().nodes();
+        assertFalse(cluster.raft(n(1)).operations().contacts().contains("n5:1"));
+        assertTrue(cluster.join(nodes.possibleHolders(TIMEOUT)).contains("n5:1"));
+
+        cluster.join(cluster.operator().nodes().forget(n(5), TIMEOUT));
+
+        assertFalse(cluster.join(nodes.possibleHolders(TIMEOUT)).contains("n5:1"));
     }
 }

@@ -38,19 +38,12 @@ public final class Rehearsal<Command, Event, State> {
      * @param events the events that would have been replicated
      * @param state the state after these events
      * @param replies the replies that would have been sent after the commit, in order
-     * @param sent the durable messages, in order
      */
-    public record Outcome<Event, State>(List<Event> events, State state, List<Reply> replies, List<SentMessage> sent) {
-        /** Creates the outcome of a command that sends no durable message. */
-        public Outcome(List<Event> events, State state, List<Reply> replies) {
-            this(events, state, replies, List.of());
-        }
-
+    public record Outcome<Event, State>(List<Event> events, State state, List<Reply> replies) {
         /** Copies the lists. */
         public Outcome {
             events = List.copyOf(events);
             replies = List.copyOf(replies);
-            sent = List.copyOf(sent);
         }
 
         /**
@@ -112,17 +105,28 @@ public final class Rehearsal<Command, Event, State> {
             after = apply(after, event);
         }
         List<Reply> replies = new ArrayList<>();
-        List<SentMessage> sent = new ArrayList<>();
         for (PostCommitSideEffect<State> step : effect.steps()) {
             if (step instanceof PostCommitSideEffect.Reply<State> reply) {
                 replies.add(new Reply(
                         reply.replyTo(), checked("reply", reply.message().apply(after))));
             } else if (step instanceof PostCommitSideEffect.Send<State> send) {
                 checked("message", send.message());
+            }
+        }
+        return new Outcome<>(events, after, replies);
+    }
+
+    /** Handles {@code command} in {@code state}, and returns the durable messages that it sends, in order. */
+    public List<SentMessage> sentBy(State state, Command command) {
+        List<SentMessage> sent = new ArrayList<>();
+        for (PostCommitSideEffect<State> step :
+                commandHandler.apply(state, checked("command", command)).steps()) {
+            if (step instanceof PostCommitSideEffect.Send<State> send) {
+                checked("message", send.message());
                 sent.add(new SentMessage(send.group(), send.entityId(), send.message()));
             }
         }
-        return new Outcome<>(events, after, replies, sent);
+        return List.copyOf(sent);
     }
 
     /** Returns the deserialized copy of a value, or throws if a leader would reject it. */

@@ -55,8 +55,12 @@ public final class ReplicatedBehaviorTestKit<Command, Event, State> {
                 outcome.state(),
                 outcome.replies().stream()
                         .map(reply -> new Reply(reply.replyTo(), reply.message()))
-                        .toList(),
-                outcome.sent());
+                        .toList());
+    }
+
+    /** Handles {@code command} in {@code state}, and returns the durable messages that it sends, in order. */
+    public List<SentMessage> sentBy(State state, Command command) {
+        return handlers.sentBy(state, command);
     }
 
     /** Returns the state after {@code event}. */
@@ -75,14 +79,8 @@ public final class ReplicatedBehaviorTestKit<Command, Event, State> {
      * @param events the events that would have been replicated
      * @param state the state after these events
      * @param replies the replies that would have been sent after the commit, in order
-     * @param sent the durable messages, in order
      */
-    public record Outcome<Event, State>(List<Event> events, State state, List<Reply> replies, List<SentMessage> sent) {
-        /** Creates the outcome of a command that sends no durable message. */
-        public Outcome(List<Event> events, State state, List<Reply> replies) {
-            this(events, state, replies, List.of());
-        }
-
+    public record Outcome<Event, State>(List<Event> events, State state, List<Reply> replies) {
         /**
          * Returns the message of the first reply.
          *

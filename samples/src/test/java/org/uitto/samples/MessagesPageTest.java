@@ -162,8 +162,8 @@ class MessagesPageTest {
     @Test
     void theUnitTestKitShowsWhatWasSent() {
         var kit = ReplicatedBehaviorTestKit.of(new Order("order-1"));
-        var placed = kit.handle(kit.emptyState(), new Order.Place("tea", Instant.EPOCH));
-        assertEquals(List.of(SentMessage.to(Stock.KEY, "tea", new Stock.Reserve("order-1"))), placed.sent());
+        var sent = kit.sentBy(kit.emptyState(), new Order.Place("tea", Instant.EPOCH));
+        assertEquals(List.of(SentMessage.to(Stock.KEY, "tea", new Stock.Reserve("order-1"))), sent);
     }
 
     @Test

@@ -1,13 +1,14 @@
 package org.uitto.replicated.internal.messaging;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ final class InboxDispatcher {
     }
 
     private final MessagingContext context;
-    private final Map<Next, Deque<Attempt>> queues = new LinkedHashMap<>();
+    private final Map<Next, NavigableSet<Attempt>> queues = new LinkedHashMap<>();
     private long lastQueued;
     private int loggedCount;
 
@@ -55,41 +56,47 @@ final class InboxDispatcher {
     void onAdded() {
         context.submit(table -> table.after(MessageTable.INBOX, lastQueued).forEach(row -> {
             Message message = Message.ofBytes(row.value());
-            Next next = new Next(message.sender(), message.receiver().entityId());
+            Next next = nextOf(message);
             lastQueued = MessageTable.numberOf(row);
-            Deque<Attempt> queue = queueOf(next);
+            NavigableSet<Attempt> queue = queueOf(next);
             queue.add(new Attempt(lastQueued));
-            if (queue.size() == 1) {
+            if (queue.first().number == lastQueued) {
                 context.mailboxes.add(next);
             }
         }));
     }
 
-    private Deque<Attempt> queueOf(Next next) {
-        return queues.computeIfAbsent(next, added -> new ArrayDeque<>(1));
+    private static Next nextOf(Message message) {
+        return new Next(message.sender(), message.receiver().entityId());
     }
 
-    /** Continues with the queues whose first message the current command retries or removes. */
+    private NavigableSet<Attempt> queueOf(Next next) {
+        return queues.computeIfAbsent(
+                next, added -> new TreeSet<>(Comparator.comparingLong(attempt -> attempt.number)));
+    }
+
+    /** Continues with the queues whose messages the current command retries or removes. */
     void onResolved(Set<Long> numbers) {
-        queues.forEach((next, queue) -> {
-            if (numbers.contains(queue.element().number)) {
-                queue.addFirst(new Attempt(queue.remove().number));
+        queues.forEach((next, queue) -> queue.forEach(attempt -> {
+            if (numbers.contains(attempt.number)) {
+                attempt.failureCount = 0;
+                attempt.isBackingOff = false;
                 context.mailboxes.add(next);
             }
-        });
+        }));
     }
 
     /** Returns the message to handle now, if there is one. It counts as handled unless {@link #onRejected} follows. */
     @Nullable
     Attempt take(MessageTable table, Next next) {
-        Deque<Attempt> queue = queueOf(next);
-        while (!queue.isEmpty() && table.get(MessageTable.INBOX, queue.element().number) == null) {
-            queue.remove(); // Discarded, erased, or moved by a split.
+        NavigableSet<Attempt> queue = queueOf(next);
+        while (!queue.isEmpty() && table.get(MessageTable.INBOX, queue.first().number) == null) {
+            queue.pollFirst(); // Discarded, erased, or moved by a split.
         }
-        Attempt first = queue.peek();
+        Attempt first = queue.isEmpty() ? null : queue.first();
         taken = first == null || first.isBackingOff || table.get(MessageTable.PARKED, first.number) != null
                 ? null
-                : queue.remove();
+                : queue.pollFirst();
         if (queue.isEmpty()) {
             queues.remove(next);
         } else if (taken != null) {
@@ -101,7 +108,7 @@ final class InboxDispatcher {
     /** @param isTemporary whether the cause is a limit, for which no message is parked */
     void onRejected(Next next, String reason, boolean isTemporary) {
         Attempt failed = Objects.requireNonNull(taken);
-        queueOf(next).addFirst(failed);
+        queueOf(next).add(failed);
         failed.isBackingOff = true;
         failed.error = reason.substring(0, Math.min(reason.length(), MAX_ERROR_CHARS));
         failed.failureCount++;
@@ -135,46 +142,40 @@ final class InboxDispatcher {
 
     /** Returns whether a message of the inbox, or one that it waits for, has failed. */
     boolean isStuck(MessageTable table, Message message) {
-        Deque<Attempt> queue =
-                queues.get(new Next(message.sender(), message.receiver().entityId()));
+        NavigableSet<Attempt> queue = queues.get(nextOf(message));
         return queue != null
-                && (queue.element().failureCount > 0 || table.get(MessageTable.PARKED, queue.element().number) != null);
+                && (queue.first().failureCount > 0 || table.get(MessageTable.PARKED, queue.first().number) != null);
     }
 
     /** Returns the number and the error of each message that has failed in this term. */
     SortedMap<Long, String> failures() {
         SortedMap<Long, String> errors = new TreeMap<>();
         queues.values().stream()
-                .map(Deque::element)
+                .map(NavigableSet::first)
                 .filter(first -> first.failureCount > 0)
                 .forEach(first -> errors.put(first.number, first.error));
         return errors;
     }
 
     /**
-     * Returns the listener that keeps a copy of a message while it is stashed, and parks it if the stash drops it.
+     * Returns the listener that keeps a copy of a message while it is stashed, and parks it at its former position if the stash drops it.
      *
-     * @param handled the message that the current command handles, if any
+     * @param handled the message that the current command handles, if any, with its number in the inbox
      */
-    RowHost.Listener stashListener(MessageTable table, byte @Nullable [] handled) {
+    RowHost.Listener stashListener(MessageTable table, @Nullable Message handled) {
         return new RowHost.Listener() {
             @Override
             public void onStashed(String entityId, long stashNumber) {
                 if (handled != null) {
-                    table.add(table.key(MessageTable.STASHED, entityId, stashNumber), handled);
+                    table.add(table.key(MessageTable.STASHED, entityId, stashNumber), handled.toBytes());
                 }
             }
 
             @Override
             public void onUnstashed(String entityId, long stashNumber, boolean isDropped) {
                 byte[] message = table.remove(table.key(MessageTable.STASHED, entityId, stashNumber));
-                if (message != null && isDropped) {
-                    park(
-                            table,
-                            table.accept(message),
-                            message,
-                            "The receiver stashed it, and then failed to handle it, stopped or was deleted");
-                    onAdded();
+                if (message != null) {
+                    onLeftStash(table, message, isDropped);
                 }
             }
 
@@ -184,5 +185,25 @@ final class InboxDispatcher {
                         .forEach(row -> onUnstashed(entityId, MessageTable.numberOf(row), true));
             }
         };
+    }
+
+    private void onLeftStash(MessageTable table, byte[] bytes, boolean isDropped) {
+        Message message = Message.ofBytes(bytes);
+        Attempt attempt = new Attempt(message.number());
+        NavigableSet<Attempt> queue = queues.get(nextOf(message));
+        if (isDropped) {
+            table.add(table.key(MessageTable.INBOX, attempt.number), bytes);
+            queueOf(nextOf(message)).add(attempt);
+            park(
+                    table,
+                    attempt.number,
+                    bytes,
+                    "The receiver stashed it, and then failed to handle it or an earlier one, stopped or was deleted");
+        } else if (queue != null
+                && queue.headSet(attempt).stream()
+                        .anyMatch(earlier -> table.get(MessageTable.INBOX, earlier.number) != null)) {
+            // The rejection makes the stash drop this message too.
+            throw new IllegalStateException("An earlier durable message from " + message.sender() + " is parked");
+        }
     }
 }

@@ -9,7 +9,7 @@ import org.uitto.kryo.StoredValue;
  * A durable message, as it is stored in an outbox, sent, and stored in an inbox.
  *
  * @param history the id of the sending group's log history, in which no number is used twice
- * @param number its number in the outbox; ascending for each slice of senders
+ * @param number its number in the outbox; ascending for each slice of senders. Once it was stashed, its number in the inbox
  * @param trace the trace context of the command that sent it; may be empty
  * @param payload a {@link StoredValue}
  */
@@ -37,6 +37,10 @@ record Message(
         public String toString() {
             return entityId.isEmpty() ? name : name + "/" + entityId;
         }
+    }
+
+    Message withNumber(long other) {
+        return new Message(history, other, sender, receiver, sentAtMillis, trace, payload);
     }
 
     /** Returns the components in order, with numbers as varints. */

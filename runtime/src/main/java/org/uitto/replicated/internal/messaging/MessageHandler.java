@@ -119,13 +119,22 @@ final class MessageHandler {
             return refusal(upgradeAdvice());
         } else if (!host.slicesOf(state).equals(Optional.of(batch.to()))) {
             return effects.reply(batch.replyTo(), false);
-        } else if (table.inboxBytes() >= context.settings.maxInboxBytes()) {
+        } else if (isInboxFull(table, batch)) {
             return refusal("The inbox of " + context.group()
                     + " is full (uitto.messages.max-inbox-bytes). Retry or discard its parked messages.");
         }
         new BatchAcceptor(context, table, batch).accept();
         dispatcher.onAdded();
         return effects.reply(batch.replyTo(), true);
+    }
+
+    /** The last quarter is reserved for batches that can be handled, so that a parked message does not keep out those of other groups. */
+    private boolean isInboxFull(MessageTable table, MessageCommand.Deliver batch) {
+        long freeBytes = context.settings.maxInboxBytes() - table.inboxBytes();
+        return freeBytes <= 0
+                || (freeBytes < context.settings.maxInboxBytes() / 4
+                        && batch.messages().stream()
+                                .anyMatch(bytes -> dispatcher.isStuck(table, Message.ofBytes(bytes))));
     }
 
     private static Effect<Object, Object> refusal(String reason) {
@@ -159,7 +168,7 @@ final class MessageHandler {
                 throw new IllegalStateException(unhandled.reason());
             }
         }
-        onEvents(table, effect, bytes);
+        onEvents(table, effect, message.withNumber(attempt.number));
         return effect;
     }
 
@@ -172,7 +181,7 @@ final class MessageHandler {
     }
 
     /** @param handled the message that has caused {@code effect}, if any */
-    void onEvents(MessageTable table, Effect<Object, Object> effect, byte @Nullable [] handled) {
+    void onEvents(MessageTable table, Effect<Object, Object> effect, @Nullable Message handled) {
         RowHost.Listener listener = dispatcher.stashListener(table, handled);
         for (Object event : Inside.events(effect)) {
             host.report(event, listener);

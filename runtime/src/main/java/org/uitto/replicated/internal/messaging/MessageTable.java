@@ -208,10 +208,9 @@ public final class MessageTable {
         return ends;
     }
 
-    /** Appends a message to the inbox, and returns its number there. */
-    long accept(byte[] message) {
+    /** Appends a message to the inbox. */
+    void accept(byte[] message) {
         add(key(INBOX, ++lastAccepted), message);
-        return lastAccepted;
     }
 
     void park(long number, String error) {

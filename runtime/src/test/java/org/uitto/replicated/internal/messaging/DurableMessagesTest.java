@@ -194,6 +194,39 @@ class DurableMessagesTest {
         assertReceived("solo", "A/r", "1", "2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"A/r, false", "B/r, true"})
+    void aMessageThatFailsAfterTheStashIsNotOvertaken(String to, boolean restarts) {
+        cluster.startAll();
+        control(to, "close");
+        send("solo", to, "1", "2", "3");
+        send("A/s", to, "other");
+        runFor(1);
+        cluster.fails = note -> note.text().equals("2");
+        control(to, "open");
+        send("solo", to, "4");
+        assertReceived("solo", to, "1");
+        assertReceived("A/s", to, "other");
+        if (restarts) {
+            cluster.restartAll();
+        }
+        cluster.fails = note -> false;
+        cluster.groups().forEach(group -> cluster.retry(() -> cluster.messages().retryParked(group, TIMEOUT)));
+        assertReceived("solo", to, "1", "2", "3", "4");
+        cluster.awaitDelivery();
+    }
+
+    @Test
+    void messagesBehindAParkedOneLeaveSpaceForOtherGroups() {
+        cluster.startAll();
+        for (String text : List.of("unhandled", "x".repeat(1_400), "y".repeat(1_000))) {
+            send("solo", "A/r", text);
+            runFor(1);
+        }
+        send("B/s", "A/other", "1");
+        assertReceived("B/s", "A/other", "1");
+    }
+
     @Test
     void bothSidesNeedTheFourthVersion() {
         cluster.settings().initialVersion(3);

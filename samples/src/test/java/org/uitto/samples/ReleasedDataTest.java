@@ -116,8 +116,8 @@ class ReleasedDataTest {
         int port = 7451;
         int page = 7461;
         for (String node : cluster.nodes()) {
-            text = text.replace(String.valueOf(port++), afterColon(cluster.contact(node)))
-                    .replace(String.valueOf(page++), afterColon(cluster.pages(node)))
+            text = text.replaceAll("\\b" + port++ + "\\b", afterColon(cluster.contact(node)))
+                    .replaceAll("\\b" + page++ + "\\b", afterColon(cluster.pages(node)))
                     .replace("\"data/" + node, "\"" + cluster.dataOf(node));
         }
         return text.getBytes(StandardCharsets.UTF_8);

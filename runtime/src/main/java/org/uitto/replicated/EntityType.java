@@ -1,7 +1,6 @@
 package org.uitto.replicated;
 
 import org.apache.pekko.annotation.DoNotInherit;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * An entity type, as the target of {@link Effect#thenSend(EntityType, String, Object)}. Implemented by {@code EntityTypeKey}.
@@ -16,14 +15,4 @@ public interface EntityType<Command> {
 
     /** Returns the slice of an entity. */
     int sliceOf(String entityId);
-
-    /** A reference to an entity. Not for users. */
-    @InternalApi
-    interface Ref<Command> {
-        /** Returns the entity type. */
-        EntityType<Command> typeKey();
-
-        /** Returns the entity id. */
-        String entityId();
-    }
 }

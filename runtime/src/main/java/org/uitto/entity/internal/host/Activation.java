@@ -40,6 +40,9 @@ final class Activation<Command> {
     ActiveEntity<Command> evicted;
 
     Cancellable stopTimer = Cancellable.alreadyCancelled();
+    /** No number is used twice, because the stash may still have an item that an event has removed. */
+    long lastStashNumber;
+
     long lastCommandMillis;
     boolean isPassivating;
     boolean hasLoggedDrop;

@@ -175,7 +175,7 @@ final class ActivationHandler<Command> {
             throw new IllegalStateException(
                     "An entity cannot stash a command of a ReplicatedFlow. Send it with ask, for example in mapAsync.");
         }
-        long number = entities.mailboxOf(activation.id).nextNumber();
+        long number = ++activation.lastStashNumber;
         try {
             events.add(new Stashed(activation.id, number, StoredValue.of(codec.rest(command))));
         } catch (KryoSerializationException e) {
@@ -268,6 +268,10 @@ final class ActivationHandler<Command> {
             return none;
         }
         activations.next(activation, Step.UNSTASH);
+        if (next.number() != 0 && !entities.mailboxOf(activation.id).stash().contains(next.number())) {
+            activation.unstashed = null; // A durable message that was erased, or has returned to the inbox.
+            return none;
+        }
         Object command = next.decode(codec);
         if (command instanceof KeyedCommand) { // The row of its key must be loaded and checked first.
             activations.next(activation, command);

@@ -168,6 +168,7 @@ final class Activations<Command> {
         entities.mailboxOf(activation.id)
                 .commands()
                 .forEach((number, command) -> activation.stash.add(new Activation.StashedCommand(number, command)));
+        activation.lastStashNumber = entities.mailboxOf(activation.id).nextNumber() - 1;
         unstashAll(activation);
         scheduleIdleCheck();
         return activation;

@@ -95,4 +95,9 @@ record EntityRowHost(EntityTypeKey<?> key, int configuredGroups) implements RowH
             listener.onDeleted(deleted.entityId());
         }
     }
+
+    @Override
+    public Object removalFromStash(String entityId, long stashNumber) {
+        return new EntityEvent.Unstashed(entityId, stashNumber, true);
+    }
 }

@@ -94,4 +94,9 @@ public interface RowHost {
     }
 
     default void report(Object event, Listener listener) {}
+
+    /** Returns the event that removes a command from a stash. */
+    default Object removalFromStash(String entityId, long stashNumber) {
+        throw new IllegalStateException("A single actor has no stash");
+    }
 }

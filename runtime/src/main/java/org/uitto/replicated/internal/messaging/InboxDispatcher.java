@@ -1,7 +1,9 @@
 package org.uitto.replicated.internal.messaging;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -9,11 +11,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.replicated.internal.machine.EntityAddressing;
-import org.uitto.replicated.internal.machine.RowHost;
 
 /**
  * Passes the messages of the inbox to the mailboxes of their receivers, on the leader. A message that fails holds back only the later
@@ -24,6 +26,10 @@ final class InboxDispatcher {
     private static final int MAX_ERROR_CHARS = 500;
     /** One faulty release can park millions of messages. */
     private static final int MAX_LOGGED = 20;
+
+    private static final int MAX_INSPECTED_QUEUES = 1_000;
+    /** Their ids fit into one reply. */
+    private static final int MAX_STUCK_RECEIVERS = 32;
 
     /** The command that handles the next message from a sender to a receiver, if one is due. */
     record Next(Message.Party sender, String entityId) implements EntityAddressing.Addressed {}
@@ -42,6 +48,7 @@ final class InboxDispatcher {
 
     private final MessagingContext context;
     private final Map<Next, NavigableSet<Attempt>> queues = new LinkedHashMap<>();
+    private final Map<Long, Attempt> stashed = new HashMap<>();
     private long lastQueued;
     private int loggedCount;
 
@@ -109,6 +116,10 @@ final class InboxDispatcher {
     void onRejected(Next next, String reason, boolean isTemporary) {
         Attempt failed = Objects.requireNonNull(taken);
         queueOf(next).add(failed);
+        onFailed(next, failed, reason, isTemporary);
+    }
+
+    private void onFailed(Next next, Attempt failed, String reason, boolean isTemporary) {
         failed.isBackingOff = true;
         failed.error = reason.substring(0, Math.min(reason.length(), MAX_ERROR_CHARS));
         failed.failureCount++;
@@ -143,8 +154,31 @@ final class InboxDispatcher {
     /** Returns whether a message of the inbox, or one that it waits for, has failed. */
     boolean isStuck(MessageTable table, Message message) {
         NavigableSet<Attempt> queue = queues.get(nextOf(message));
-        return queue != null
-                && (queue.first().failureCount > 0 || table.get(MessageTable.PARKED, queue.first().number) != null);
+        return queue != null && isStuck(table, queue);
+    }
+
+    private static boolean isStuck(MessageTable table, NavigableSet<Attempt> queue) {
+        return queue.first().failureCount > 0 || table.get(MessageTable.PARKED, queue.first().number) != null;
+    }
+
+    /** Returns the receivers of {@code batch} and of the oldest queues that have the most messages behind a failed one. */
+    List<String> stuckReceivers(MessageTable table, List<byte[]> batch) {
+        Map<String, Integer> counts = new TreeMap<>();
+        Stream.concat(
+                        batch.stream().map(bytes -> nextOf(Message.ofBytes(bytes))),
+                        queues.keySet().stream().limit(MAX_INSPECTED_QUEUES))
+                .distinct()
+                .forEach(next -> {
+                    NavigableSet<Attempt> queue = queues.get(next);
+                    if (queue != null && isStuck(table, queue)) {
+                        counts.merge(next.entityId(), queue.size(), Integer::sum);
+                    }
+                });
+        return counts.entrySet().stream()
+                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                .limit(MAX_STUCK_RECEIVERS)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns the number and the error of each message that has failed in this term. */
@@ -157,53 +191,34 @@ final class InboxDispatcher {
         return errors;
     }
 
-    /**
-     * Returns the listener that keeps a copy of a message while it is stashed, and parks it at its former position if the stash drops it.
-     *
-     * @param handled the message that the current command handles, if any, with its number in the inbox
-     */
-    RowHost.Listener stashListener(MessageTable table, @Nullable Message handled) {
-        return new RowHost.Listener() {
-            @Override
-            public void onStashed(String entityId, long stashNumber) {
-                if (handled != null) {
-                    table.add(table.key(MessageTable.STASHED, entityId, stashNumber), handled.toBytes());
-                }
-            }
-
-            @Override
-            public void onUnstashed(String entityId, long stashNumber, boolean isDropped) {
-                byte[] message = table.remove(table.key(MessageTable.STASHED, entityId, stashNumber));
-                if (message != null) {
-                    onLeftStash(table, message, isDropped);
-                }
-            }
-
-            @Override
-            public void onDeleted(String entityId) {
-                table.named(MessageTable.STASHED, entityId)
-                        .forEach(row -> onUnstashed(entityId, MessageTable.numberOf(row), true));
-            }
-        };
+    /** Keeps the failures of the current message, so that one that is stashed and dropped again and again is parked too. */
+    void onStashed() {
+        Attempt attempt = Objects.requireNonNull(taken);
+        if (attempt.failureCount > 0) {
+            stashed.put(attempt.number, attempt);
+        }
     }
 
-    private void onLeftStash(MessageTable table, byte[] bytes, boolean isDropped) {
-        Message message = Message.ofBytes(bytes);
-        Attempt attempt = new Attempt(message.number());
-        NavigableSet<Attempt> queue = queues.get(nextOf(message));
-        if (isDropped) {
-            table.add(table.key(MessageTable.INBOX, attempt.number), bytes);
-            queueOf(nextOf(message)).add(attempt);
-            park(
-                    table,
-                    attempt.number,
-                    bytes,
-                    "The receiver stashed it, and then failed to handle it or an earlier one, stopped or was deleted");
-        } else if (queue != null
-                && queue.headSet(attempt).stream()
-                        .anyMatch(earlier -> table.get(MessageTable.INBOX, earlier.number) != null)) {
-            // The rejection makes the stash drop this message too.
-            throw new IllegalStateException("An earlier durable message from " + message.sender() + " is parked");
+    /**
+     * Continues with a message that has left a stash.
+     *
+     * @param hasReturned whether it is in the inbox again, at its former position
+     */
+    void onUnstashed(Message message, boolean hasReturned) {
+        Attempt attempt = Objects.requireNonNullElse(stashed.remove(message.number()), new Attempt(message.number()));
+        if (hasReturned) {
+            Next next = nextOf(message);
+            queueOf(next).remove(attempt); // Left by a rejected command.
+            queueOf(next).add(attempt);
+            if (queueOf(next).first().number == attempt.number) {
+                onFailed(
+                        next,
+                        attempt,
+                        "The receiver stashed it, and then failed to handle it, stopped or was deleted",
+                        false);
+            } else {
+                context.mailboxes.add(next);
+            }
         }
     }
 }

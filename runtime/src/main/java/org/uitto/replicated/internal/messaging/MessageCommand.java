@@ -14,7 +14,7 @@ import org.uitto.replicated.internal.machine.RowHost.Slices;
 public sealed interface MessageCommand extends KryoSerializable, EntityAddressing.Addressed {
     /**
      * Offers the oldest unacknowledged messages from the slices {@code from} of {@code sender} to the slices {@code to}, in order and
-     * without omissions. The reply is false if the group does not have exactly these slices.
+     * without omissions. An empty batch is a <em>probe</em>.
      *
      * @param acknowledged the highest number that the receiver has acknowledged, by history
      * @param historyEnds the last number of each history of the sender that has ended
@@ -26,8 +26,19 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
             Map<Long, Long> acknowledged,
             Map<Long, Long> historyEnds,
             List<byte[]> messages,
-            ActorRef<Boolean> replyTo)
+            ActorRef<Delivered> replyTo)
             implements MessageCommand {}
+
+    /**
+     * The reply to a batch.
+     *
+     * @param isAccepted false if the group does not have exactly the slices of the batch
+     * @param blockedIds the receivers whose backlog must not grow, or it would fill the inbox
+     */
+    record Delivered(boolean isAccepted, List<String> blockedIds) implements KryoSerializable {}
+
+    /** Asks a group to send a probe to each group of {@code receiver}. */
+    record Probe(String receiver, ActorRef<Boolean> replyTo) implements MessageCommand {}
 
     /** Asks the first group of a type for all its groups. May be a read. */
     record GetRoutes(ActorRef<Routes> replyTo) implements MessageCommand {}

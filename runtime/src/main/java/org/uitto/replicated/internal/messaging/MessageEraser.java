@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
+import org.uitto.replicated.internal.machine.RowHost;
 import org.uitto.store.internal.rows.Row;
 import org.uitto.store.internal.rows.RowKey;
 
@@ -68,8 +69,7 @@ final class MessageEraser {
 
     /** Removes the messages whose other party was erased. Returns false instead if one of them is about to be handled. */
     boolean eraseCopies(MessageTable table, MessageCommand.EraseCopies request, boolean hasHandover) {
-        Predicate<Message.Party> isErased =
-                party -> party.name().equals(request.name()) && party.entityId().equals(request.erasedId());
+        Predicate<Message.Party> isErased = party -> isErased(party, request);
         List<Row> received = table.all(MessageTable.INBOX)
                 .filter(row -> isErased.test(Message.ofBytes(row.value()).sender()))
                 .toList();
@@ -87,6 +87,22 @@ final class MessageEraser {
                 hasHandover ? Impact.ERASES_EXCEPT_COPY : Impact.ERASES,
                 MessageErasure.idInPeers(request.name(), request.erasedId()));
         return true;
+    }
+
+    /** Removes the stashed messages from an erased sender, and returns the events that remove them from the stashes. */
+    List<Object> eraseStashed(MessageTable table, MessageCommand.EraseCopies request, RowHost host) {
+        List<Row> stashed = table.all(MessageTable.STASHED)
+                .filter(row -> isErased(Message.ofBytes(row.value()).sender(), request))
+                .toList();
+        remove(table, stashed);
+        return stashed.stream()
+                .map(row -> host.removalFromStash(
+                        Message.ofBytes(row.value()).receiver().entityId(), MessageTable.numberOf(row)))
+                .toList();
+    }
+
+    private static boolean isErased(Message.Party party, MessageCommand.EraseCopies request) {
+        return party.name().equals(request.name()) && party.entityId().equals(request.erasedId());
     }
 
     private void remove(MessageTable table, List<Row> erased) {

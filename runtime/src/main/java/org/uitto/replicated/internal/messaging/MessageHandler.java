@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
@@ -46,6 +47,7 @@ final class MessageHandler {
     private final long provisionalHistory;
 
     private volatile MessageTable committed;
+    private boolean hasCheckedForGaps;
 
     MessageHandler(MessagingContext context, RowHost host, Supplier<Lineage> lineage, MessageTable initial) {
         this.context = context;
@@ -67,6 +69,18 @@ final class MessageHandler {
             context.execute(dispatcher::onAdded);
         }
         relay.onCommitted(initial);
+        checkForGaps();
+    }
+
+    /** After a recovery or a restore, exchanges empty batches with all peers, so that a gap is reported even if no message follows. */
+    void checkForGaps() {
+        if (!hasCheckedForGaps && !supersededHistories().isEmpty()) {
+            hasCheckedForGaps = true;
+            committed.peers().forEach(peer -> {
+                relay.probe(peer);
+                relay.requestProbes(peer, 1);
+            });
+        }
     }
 
     private List<Long> supersededHistories() {
@@ -97,7 +111,10 @@ final class MessageHandler {
         } else if (command instanceof MessageCommand.Resolve request) {
             return effects.reply(request.replyTo(), administration.resolve(table, request));
         } else if (command instanceof MessageCommand.EraseCopies request) {
-            return effects.reply(request.replyTo(), eraseCopies(state, table, request));
+            return eraseCopies(state, table, request);
+        } else if (command instanceof MessageCommand.Probe request) {
+            relay.probe(request.receiver());
+            return effects.reply(request.replyTo(), true);
         } else if (command instanceof MessageCommand.CopiesErased done) {
             table.erasing(done.erasedId()).forEach(row -> table.set(row.key(), null));
             return effects.reply(done.replyTo(), true);
@@ -109,23 +126,29 @@ final class MessageHandler {
         return effects.reply(resume.replyTo(), relay.resume(resume.id()));
     }
 
-    private boolean eraseCopies(Object state, MessageTable table, MessageCommand.EraseCopies request) {
-        return table.slices.equals(request.slices())
+    private Effect<Object, Object> eraseCopies(Object state, MessageTable table, MessageCommand.EraseCopies request) {
+        boolean isErased = table.slices.equals(request.slices())
                 && (host.rowsOf(state).isEmpty() || eraser.eraseCopies(table, request, host.hasHandover(state)));
+        return effects.persist(isErased ? eraser.eraseStashed(table, request, host) : List.of())
+                .thenReply(request.replyTo(), after -> isErased);
     }
 
     private Effect<Object, Object> onBatch(Object state, MessageTable table, MessageCommand.Deliver batch) {
         if (!context.machine.hasFourthVersion()) {
             return refusal(upgradeAdvice());
         } else if (!host.slicesOf(state).equals(Optional.of(batch.to()))) {
-            return effects.reply(batch.replyTo(), false);
+            return effects.reply(batch.replyTo(), new MessageCommand.Delivered(false, List.of()));
         } else if (isInboxFull(table, batch)) {
             return refusal("The inbox of " + context.group()
                     + " is full (uitto.messages.max-inbox-bytes). Retry or discard its parked messages.");
         }
         new BatchAcceptor(context, table, batch).accept();
         dispatcher.onAdded();
-        return effects.reply(batch.replyTo(), true);
+        boolean isFilling = table.inboxBytes() > context.settings.maxInboxBytes() / 4;
+        return effects.reply(
+                batch.replyTo(),
+                new MessageCommand.Delivered(
+                        true, isFilling ? dispatcher.stuckReceivers(table, batch.messages()) : List.of()));
     }
 
     /** The last quarter is reserved for batches that can be handled, so that a parked message does not keep out those of other groups. */
@@ -168,8 +191,7 @@ final class MessageHandler {
                 throw new IllegalStateException(unhandled.reason());
             }
         }
-        onEvents(table, effect, message.withNumber(attempt.number));
-        return effect;
+        return withStashChanges(table, effect, message.withNumber(attempt.number));
     }
 
     private Object decode(Message message) {
@@ -181,11 +203,19 @@ final class MessageHandler {
     }
 
     /** @param handled the message that has caused {@code effect}, if any */
-    void onEvents(MessageTable table, Effect<Object, Object> effect, @Nullable Message handled) {
-        RowHost.Listener listener = dispatcher.stashListener(table, handled);
+    Effect<Object, Object> withStashChanges(
+            MessageTable table, Effect<Object, Object> effect, @Nullable Message handled) {
+        StashedMessages stashed = new StashedMessages(table, dispatcher, handled);
         for (Object event : Inside.events(effect)) {
-            host.report(event, listener);
+            host.report(event, stashed);
         }
+        List<Object> removals = stashed.returnDropped(host);
+        return removals.isEmpty()
+                ? effect
+                : Inside.effect(
+                        Stream.concat(removals.stream(), Inside.events(effect).stream())
+                                .toList(),
+                        Inside.steps(effect));
     }
 
     /** Adds the messages of {@code effect} to the outbox, and returns it without them. */
@@ -219,11 +249,17 @@ final class MessageHandler {
     }
 
     private void add(MessageTable table, Message.Party sender, PostCommitSideEffect.Send<Object> send) {
+        Message.Party receiver = new Message.Party(send.group(), send.entityId(), send.slice());
+        if (relay.isBlocked(receiver)) {
+            throw new ReplicationException.OutboxFull(
+                    "Too many messages for " + receiver
+                            + " wait for a failed one (a quarter of uitto.messages.max-inbox-bytes). Retry or discard it with \"uitto messages\".");
+        }
         int lengthBytes = table.send(new Message(
                 lineage.get().isKnown() ? lineage.get().currentId() : provisionalHistory,
                 table.lastSent() + 1,
                 sender,
-                new Message.Party(send.group(), send.entityId(), send.slice()),
+                receiver,
                 context.nowMillis(),
                 context.mailboxes.trace().context(),
                 encode(send.message())));

@@ -71,6 +71,8 @@ public final class MessageKryoRegistrar implements KryoRegistrar {
         add(registrations, MessageCommand.Peers.class, 621, TEXT.list(limits, 1), WireFormat.BOOLEAN);
         add(registrations, MessageCommand.EraseCopies.class, 622, TEXT, TEXT, slices, ref);
         add(registrations, MessageCommand.CopiesErased.class, 623, TEXT, ref);
+        add(registrations, MessageCommand.Delivered.class, 624, WireFormat.BOOLEAN, TEXT.list(limits, 1));
+        add(registrations, MessageCommand.Probe.class, 625, TEXT, ref);
     }
 
     private static <R extends Record> void add(

@@ -77,7 +77,7 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
         MessageTable table = tableOf(state);
         String erased = host.erasedBy(command);
         if (erased == null) {
-            leader().onEvents(table, effect, null);
+            effect = leader().withStashChanges(table, effect, null);
         } else {
             leader().eraser.erase(table, erased, host.sliceOf(erased));
         }
@@ -218,6 +218,9 @@ public final class MessagingStateMachine extends IdempotentStateMachine {
     @Override
     public void onLineage(Lineage latest) {
         lineage = latest;
+        if (leader != null) {
+            leader.checkForGaps();
+        }
         super.onLineage(latest);
     }
 }

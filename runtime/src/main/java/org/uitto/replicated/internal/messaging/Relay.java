@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,6 +44,9 @@ final class Relay {
 
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(50);
     private static final long WARN_AFTER_MILLIS = 5_000;
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+    /** A former peer may no longer exist. */
+    private static final int MAX_PROBE_ATTEMPTS = 20;
 
     private record Pending(long history, long number, int receiverSlice) {}
 
@@ -54,6 +58,9 @@ final class Relay {
         /** The highest acknowledged number by history, which may not be committed here yet. */
         final Map<Long, Long> acknowledged = new TreeMap<>();
 
+        List<String> blockedIds = List.of();
+        boolean isProbeDue;
+        boolean isProbeScheduled;
         boolean isBusy;
         int failureCount;
         long warnAtMillis;
@@ -100,12 +107,13 @@ final class Relay {
         }
     }
 
-    /** A receiver is assumed to have one group, until that refuses a batch. */
     private Channel channelTo(Message.Party receiver) {
-        return channels.computeIfAbsent(
-                        receiver.name(), name -> channelsFor(name, List.of(new Route(name, Slices.ALL))))
-                .floorEntry(receiver.slice())
-                .getValue();
+        return channelsOf(receiver.name()).floorEntry(receiver.slice()).getValue();
+    }
+
+    /** A receiver is assumed to have one group, until that refuses a batch. */
+    private NavigableMap<Integer, Channel> channelsOf(String receiver) {
+        return channels.computeIfAbsent(receiver, name -> channelsFor(name, List.of(new Route(name, Slices.ALL))));
     }
 
     private static NavigableMap<Integer, Channel> channelsFor(String receiver, List<Route> routes) {
@@ -114,12 +122,47 @@ final class Relay {
         return bySlice;
     }
 
+    /** Returns whether the group of {@code receiver} has asked for no more messages to it. */
+    boolean isBlocked(Message.Party receiver) {
+        return channelTo(receiver).blockedIds.contains(receiver.entityId());
+    }
+
+    /** Sends a batch to each group of {@code receiver}, even an empty one. */
+    void probe(String receiver) {
+        channelsOf(receiver).values().forEach(this::probe);
+    }
+
+    private void probe(Channel channel) {
+        channel.isProbeDue = true;
+        send(channel);
+    }
+
+    /** Asks each group of {@code sender} for a probe. */
+    void requestProbes(String sender, int attempt) {
+        AtomicBoolean mayRetry = new AtomicBoolean(attempt < MAX_PROBE_ATTEMPTS);
+        Consumer<String> retry = error -> {
+            if (mayRetry.getAndSet(false)) {
+                context.after(PROBE_INTERVAL, () -> requestProbes(sender, attempt + 1));
+            }
+        };
+        this.<MessageCommand.Routes>ask(
+                sender,
+                MessageCommand.GetRoutes::new,
+                reply -> reply.routes()
+                        .forEach(route -> this.<Boolean>ask(
+                                route.group(),
+                                replyTo -> new MessageCommand.Probe(context.name, replyTo),
+                                done -> {},
+                                retry)),
+                retry);
+    }
+
     private void sendAll() {
         channels.values().forEach(bySlice -> bySlice.values().forEach(this::send));
     }
 
     private void send(Channel channel) {
-        if (channel.isBusy || channel.queue.isEmpty() || !pauses.isEmpty()) {
+        if (channel.isBusy || (channel.queue.isEmpty() && !channel.isProbeDue) || !pauses.isEmpty()) {
             return;
         }
         List<Pending> batch = new ArrayList<>();
@@ -138,9 +181,16 @@ final class Relay {
                 freeBytes -= message.length;
             }
         }
-        if (!batch.isEmpty()) {
+        if (!batch.isEmpty() && isPeer(committed, channel.receiver)) {
             deliver(channel, batch, messages);
+        } else if (!batch.isEmpty() || channel.isProbeDue) {
+            deliver(channel, List.of(), List.of());
         }
+    }
+
+    /** A receiver gets its first message only after it is recorded here, so that an erasure finds every copy. */
+    private static boolean isPeer(MessageTable table, String receiver) {
+        return table.named(MessageTable.ACKNOWLEDGED, receiver).findAny().isPresent();
     }
 
     private void deliver(Channel channel, List<Pending> batch, List<byte[]> messages) {
@@ -155,7 +205,7 @@ final class Relay {
         if (channel.failureCount == 0) {
             channel.warnAtMillis = context.nowMillis() + WARN_AFTER_MILLIS;
         }
-        this.<Boolean>ask(
+        this.<MessageCommand.Delivered>ask(
                 channel.route.group(),
                 replyTo -> new MessageCommand.Deliver(
                         context.name,
@@ -165,8 +215,9 @@ final class Relay {
                         committed.historyEnds(supersededHistories.get()),
                         messages,
                         replyTo),
-                isAccepted -> {
-                    if (isAccepted) {
+                reply -> {
+                    if (reply.isAccepted()) {
+                        onBlocked(channel, reply.blockedIds());
                         onAccepted(channel, batch);
                     } else {
                         onFailed(channel, "The slices of the group are changing");
@@ -195,6 +246,18 @@ final class Relay {
                 }));
     }
 
+    private void onBlocked(Channel channel, List<String> entityIds) {
+        channel.blockedIds = entityIds;
+        channel.isProbeDue = false;
+        if (!entityIds.isEmpty() && !channel.isProbeScheduled) {
+            channel.isProbeScheduled = true;
+            context.after(PROBE_INTERVAL, () -> {
+                channel.isProbeScheduled = false;
+                probe(channel);
+            });
+        }
+    }
+
     private void onAccepted(Channel channel, List<Pending> batch) {
         if (!pauses.isEmpty()) {
             afterPause.add(() -> onAccepted(channel, batch));
@@ -207,6 +270,9 @@ final class Relay {
         }
         channel.acknowledged.putAll(highest);
         context.submit(table -> {
+            if (!isPeer(table, channel.receiver)) {
+                table.set(table.key(MessageTable.ACKNOWLEDGED, channel.receiver, 0), new byte[0]);
+            }
             batch.forEach(pending -> table.remove(table.key(MessageTable.OUTBOX, pending.number)));
             highest.forEach((history, number) ->
                     table.raise(MessageTable.ACKNOWLEDGED, channel.receiver, history, channel.route.slices(), number));
@@ -219,6 +285,9 @@ final class Relay {
     private void onFailed(Channel channel, String error) {
         channel.error = error;
         channel.failureCount++;
+        if (channel.failureCount >= MAX_PROBE_ATTEMPTS) {
+            onBlocked(channel, List.of());
+        }
         if (context.nowMillis() >= channel.warnAtMillis) {
             channel.warnAtMillis = Long.MAX_VALUE;
             LOG.warn(
@@ -256,7 +325,12 @@ final class Relay {
                             .getValue()
                             .queue
                             .add(pending));
-            before.forEach(channel -> channel.queue.clear());
+            boolean isProbeDue = before.stream().anyMatch(channel -> channel.isProbeDue);
+            after.values().forEach(channel -> channel.isProbeDue = isProbeDue);
+            before.forEach(channel -> {
+                channel.queue.clear();
+                channel.isProbeDue = false;
+            });
             channels.put(receiver, after);
             sendAll();
         }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,12 +173,14 @@ class DurableMessagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"stop", "open", "delete"})
-    void aMessageThatTheStashDropsIsParked(String action) {
+    void aMessageThatTheStashDropsIsRetried(String action) {
         cluster.startAll();
         control("A/r", "close");
         send("solo", "A/r", "1", "2");
         runFor(1);
-        cluster.fails = note -> true;
+        AtomicInteger attempts = new AtomicInteger();
+        cluster.fails = note -> attempts.incrementAndGet() == 1;
+
         if (action.equals("delete")) {
             cluster.type("A")
                     .ref()
@@ -186,12 +189,71 @@ class DurableMessagesTest {
         } else {
             control("A/r", action);
         }
-        assertReceived("solo", "A/r");
-
-        cluster.fails = note -> false;
+        runFor(1);
         control("A/r", "open");
-        assertEquals(2, cluster.join(cluster.messages().retryParked(A, TIMEOUT)));
+
         assertReceived("solo", "A/r", "1", "2");
+        cluster.awaitDelivery();
+    }
+
+    @Test
+    void aMessageThatTheStashAlwaysDropsIsParked() {
+        cluster.startAll();
+        control("A/r", "close");
+        send("solo", "A/r", "1", "2");
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            runFor(1);
+            control("A/r", "stop");
+        }
+
+        assertReceived("solo", "A/r");
+        assertProblem(A, Kind.PARKED, "stashed it");
+        control("A/r", "open");
+        assertEquals(1, cluster.join(cluster.messages().retryParked(A, TIMEOUT)));
+        assertReceived("solo", "A/r", "1", "2");
+    }
+
+    @Test
+    void aReceiverWithALongBacklogDelaysNoOtherOne() {
+        cluster.startAll();
+        String large = "x".repeat(600);
+        for (String text : List.of("unhandled", large)) {
+            send("solo", "A/r", text);
+            runFor(1);
+        }
+
+        assertInstanceOf(
+                ReplicationException.OutboxFull.class,
+                assertThrows(CompletionException.class, () -> send("solo", "A/r", large))
+                        .getCause());
+        send("solo", "A/other", "1");
+        assertReceived("solo", "A/other", "1");
+
+        cluster.join(cluster.messages().discardParked(A, TIMEOUT));
+        runFor(2);
+        send("solo", "A/r", "last");
+        assertReceived("solo", "A/r", large, "last");
+    }
+
+    @Test
+    void erasureRemovesStashedMessages() {
+        cluster.startAll();
+        control("B/r", "close");
+        send("solo", "B/r", "1");
+        runFor(1);
+        send("A/x", "B/r", "quiet secret.");
+        runFor(1);
+        assertTrue(hasSecret());
+
+        erase("A/x");
+
+        assertFalse(hasSecret());
+        send("solo", "B/r", "2");
+        runFor(1);
+        control("B/r", "open");
+        assertReceived("solo", "B/r", "1", "2");
+        assertReceived("A/x", "B/r");
     }
 
     @ParameterizedTest
@@ -219,10 +281,10 @@ class DurableMessagesTest {
     @Test
     void messagesBehindAParkedOneLeaveSpaceForOtherGroups() {
         cluster.startAll();
-        for (String text : List.of("unhandled", "x".repeat(1_400), "y".repeat(1_000))) {
-            send("solo", "A/r", text);
-            runFor(1);
-        }
+        send("solo", "A/r", "unhandled");
+        runFor(1);
+        send("solo", "A/r", "x".repeat(1_400), "y".repeat(100_000));
+        runFor(1);
         send("B/s", "A/other", "1");
         assertReceived("B/s", "A/other", "1");
     }
@@ -283,6 +345,8 @@ class DurableMessagesTest {
         cluster.join(recovery.carryOut(
                 cluster.join(recovery.plan("solo", nodes.subList(1, 3), TIMEOUT)), PeerCluster.LIMIT));
         cluster.awaitDelivery();
+        runFor(10);
+        assertProblem(group, Kind.GAP, report);
         send(from, to, "new");
         cluster.awaitDelivery();
 

@@ -28,7 +28,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /**
  * Checks that each peer has received exactly what each other one has sent it, in order, after crashes, partitions, restarts of all nodes,
- * splits, moves and failing handlers. {@code -Duitto.messages.seeds} and {@code -Duitto.messages.first-seed} choose the seeds.
+ * splits, moves, stashes and failing handlers. {@code -Duitto.messages.seeds} and {@code -Duitto.messages.first-seed} choose the seeds.
  */
 class MessageSimulationTest {
     private static final SimulationConfig CONFIG =
@@ -88,6 +88,7 @@ class MessageSimulationTest {
             }
             cluster.faults.healAll();
             world.runFor(ClusterSettings.GIVE_UP_AFTER);
+            entities().forEach(address -> cluster.retry(() -> control(address, "open")));
             cluster.retry(this::emit);
             cluster.awaitDelivery();
             check();
@@ -123,9 +124,19 @@ class MessageSimulationTest {
                                 PeerCluster.TIMEOUT);
             } else if (random.chance(0.05)) {
                 cluster.client().operations().transferLeadership(anyOf(groups), Optional.empty(), PeerCluster.TIMEOUT);
+            } else if (random.chance(0.2)) {
+                control(anyOf(entities()), anyOf(List.of("close", "open", "stop")));
             } else if (random.chance(0.01)) {
                 cluster.restartAll();
             }
+        }
+
+        private List<String> entities() {
+            return addresses.subList(1, addresses.size());
+        }
+
+        private CompletionStage<Integer> control(String address, String action) {
+            return cluster.ask(address, replyTo -> new Peer.Control(action, replyTo));
         }
 
         private void check() {

@@ -40,6 +40,11 @@ final class RocksOptions implements AutoCloseable {
         }
         options.setCreateIfMissing(true)
                 .setWriteBufferManager(writeBuffers)
+                .setWriteBufferSize(Math.min(2 * FILE_BYTES, memoryBytes / 8))
+                .setArenaBlockSize(128 << 10) // The least that a group with changes takes.
+                // Spares most reads the search of the write buffer.
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(0.005)
                 .setTableFormatConfig(tables())
                 .setTargetFileSizeBase(FILE_BYTES)
                 .setCompressionType(CompressionType.NO_COMPRESSION)

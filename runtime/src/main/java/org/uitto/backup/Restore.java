@@ -56,6 +56,7 @@ public final class Restore {
         this.node = node;
         this.backup = backup;
         this.choice = choice;
+        choice.requireFirstGroups(backup.summaries().get(backup.summaries().size() - 1));
         SortedMap<NodeId, Member> members = members(node.getObject("uitto.members"));
         String name = node.getString("uitto.node");
         if (name.isEmpty() || members.isEmpty()) {

@@ -2,12 +2,14 @@ package org.uitto.backup;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 
@@ -19,8 +21,9 @@ import org.uitto.log.NodeId;
  * @param skipped the number of log indexes to skip after the backup. It should exceed the number that the original
  *     cluster has used since, so that offsets that do not identify their history are recognized as lost. If empty, as
  *     many as the backup has, but at least 10,000 and at most 1,000,000
+ * @param allowsMissingFirstGroup whether to restore a partial backup that has some groups of an entity type, but not its first
  */
-public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped) {
+public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped, boolean allowsMissingFirstGroup) {
     /** The key that matches all actors that are not listed. */
     public static final String ALL = "all";
 
@@ -29,6 +32,25 @@ public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skippe
 
     public RestoreChoice {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
+    }
+
+    /** Creates options that do not allow a missing first group. */
+    public RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped) {
+        this(members, skipped, false);
+    }
+
+    /** Only the first group of a type records its splits. An empty one would serve the entities of the others as empty. */
+    void requireFirstGroups(BackupSummary backup) throws UnusableBackupException {
+        for (GroupBackup group : backup.groups()) {
+            Optional<String> first = SliceOwners.typeOf(group.name())
+                    .map(type -> "entities-" + type)
+                    .filter(backup.missing()::contains);
+            if (first.isPresent() && !allowsMissingFirstGroup) {
+                throw new UnusableBackupException(
+                        "The backup is partial: it has " + group.name() + ", but not " + first.get()
+                                + ", which records the splits of their type. The entities of that group, and of all groups that splits have created, would start empty. Use another backup or \"recover\", or accept this with --allow-missing-first-group.");
+            }
+        }
     }
 
     /** Returns the members of each actor of {@code backup}, chosen from {@code nodes}. */

@@ -1,6 +1,5 @@
 package org.uitto.recovery;
 
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,7 +17,7 @@ import org.uitto.recovery.internal.RecoveryAgent;
 @InternalApi
 public sealed interface RecoveryMessage extends NoSerializationVerificationNeeded {
     /** A request to a node. */
-    sealed interface Order extends RecoveryMessage {
+    non-sealed interface Order extends RecoveryMessage {
         /** Returns the group that the request is for. */
         GroupId group();
 
@@ -45,9 +44,6 @@ public sealed interface RecoveryMessage extends NoSerializationVerificationNeede
      * @param successor the identity of that group
      */
     record JoinAnew(GroupId group, GroupIdentity successor, ActorRef<Outcome> replyTo) implements Order {}
-
-    /** Forbids the node's replica to serve {@code slices}, until the node restarts. The node must support protocol version 4. */
-    record Fence(GroupId group, BitSet slices, ActorRef<Outcome> replyTo) implements Order {}
 
     /** Asks the node for the identity of its group, so that an interrupted recovery can be completed. */
     record Identify(GroupId group, ActorRef<Outcome> replyTo) implements Order {}

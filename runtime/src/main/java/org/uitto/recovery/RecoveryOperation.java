@@ -25,6 +25,7 @@ import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.RecoveryOutcome.Result;
 import org.uitto.recovery.RecoveryPlan.Survivor;
+import org.uitto.recovery.internal.Fence;
 import org.uitto.role.GroupStatus;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 
@@ -78,7 +79,7 @@ final class RecoveryOperation {
     /** Keeps the survivors from serving outdated copies of {@code slices} until the cuts are repeated. Returns the error, if any. */
     private Optional<String> fence(BitSet slices) {
         return plan.survivors().stream()
-                .map(survivor -> ask(survivor, replyTo -> new RecoveryMessage.Fence(group, slices, replyTo))
+                .map(survivor -> ask(survivor, replyTo -> new Fence(group, slices, replyTo))
                         .map(Outcome::trouble)
                         .orElse("Node " + survivor.node() + " did not reply"))
                 .filter(error -> !error.isEmpty())

@@ -16,10 +16,10 @@ import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.GroupIdentity;
 import org.uitto.recovery.RecoveryMessage.BeginAgain;
-import org.uitto.recovery.RecoveryMessage.Fence;
 import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Outcome;
+import org.uitto.recovery.internal.Fence;
 
 /** Registers the serializers of {@link RecoveryMessage}. Listed in {@code uitto.kryo.registrars}. */
 @InternalApi

@@ -2,6 +2,7 @@ package org.uitto.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -11,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -112,5 +115,16 @@ class EntityTypeCopierTest {
                 Set.of(SECOND),
                 copy(query -> Layout.UNSPLIT, Set.of(SECOND), FIRST, SECOND).keySet());
         assertEquals(1, groupsInFile);
+    }
+
+    @Test
+    void aRestoreWithoutTheFirstGroupNeedsConsent() throws IOException {
+        BackupSummary partial = new BackupSummary(
+                new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty()),
+                List.of(new GroupBackup(SECOND, "a", new TreeSet<>(), Optional.empty(), LogPosition.ZERO, 0, 0, 0)),
+                List.of(FIRST));
+
+        assertThrows(UnusableBackupException.class, () -> RestoreChoice.USUAL.requireFirstGroups(partial));
+        new RestoreChoice(Map.of(), OptionalInt.empty(), true).requireFirstGroups(partial);
     }
 }

@@ -287,4 +287,28 @@ class EntityStoreTest {
         assertHealthy(cluster);
         assertEquals("one", cluster.showOn(node, "id-3"));
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsASplitThatIsStuckUntilItsMemberReturns(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        cluster.write(IDS, "one");
+        NodeId node = cluster.follower();
+        var split = cluster.client().split(512, Duration.ofMinutes(10));
+        while (cluster.join(cluster.client().layout(TIMEOUT))
+                .pending()
+                .filter(pending -> pending.phase() != Split.Phase.PLANNED)
+                .isEmpty()) {
+            cluster.world().runFor(Duration.ofMillis(1));
+        }
+        cluster.world().node(node).kill();
+        cluster.world().runFor(Duration.ofSeconds(70));
+
+        assertTrue(
+                cluster.sliceProblems().toString().contains("has been in phase CUT"),
+                () -> cluster.sliceProblems().toString());
+        cluster.restart(node);
+        cluster.join(split);
+        assertEquals(List.of(), cluster.sliceProblems());
+    }
 }

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.split.SliceReconciler;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -217,5 +218,13 @@ final class NotebookCluster extends SimulatedCluster {
 
     Map<String, byte[]> filesOf(NodeId node) {
         return world().disks().of(node).storeFiles().byPath();
+    }
+
+    List<String> sliceProblems() {
+        return new SliceReconciler(
+                        new EntityNode(processOf(CLIENT).orElseThrow().raft()),
+                        Notebook.KEY.name(),
+                        nodes().stream().map(SimulatedCluster::addressOf).toList())
+                .problems();
     }
 }

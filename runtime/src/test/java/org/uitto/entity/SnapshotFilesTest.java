@@ -262,6 +262,7 @@ class SnapshotFilesTest {
 
         cluster.join(recovery.carryOut(cluster.join(recovery.plan(GROUP.value(), lost, TIMEOUT)), TIMEOUT));
         cluster.world().runFor(Duration.ofMinutes(11)); // Until unused folders are deleted.
+        assertComplete(cluster.nodes().get(0));
         cluster.restart(cluster.nodes().get(0));
         cluster.settle();
 

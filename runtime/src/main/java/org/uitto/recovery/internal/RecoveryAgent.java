@@ -23,7 +23,6 @@ import org.uitto.log.store.DataAtRest;
 import org.uitto.platform.Platform;
 import org.uitto.recovery.Recovery;
 import org.uitto.recovery.RecoveryMessage.BeginAgain;
-import org.uitto.recovery.RecoveryMessage.Fence;
 import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Order;

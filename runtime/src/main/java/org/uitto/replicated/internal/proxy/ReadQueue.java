@@ -333,6 +333,7 @@ final class ReadQueue {
     void leaveHistory() {
         sent.forEach(this::requeue);
         sent.clear();
+        replica = 0; // The nearest one may have been left only because its replies were from the new history.
         knownIndex = Optional.empty();
         pendingRequest.ifPresent(request -> needsIndex.addAll(request.reads()));
         pendingRequest = Optional.empty();

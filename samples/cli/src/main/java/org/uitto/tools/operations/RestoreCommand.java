@@ -74,6 +74,12 @@ public final class RestoreCommand implements Callable<Integer> {
                     "The maximum number of entries that the original cluster may have written to a group since the backup. Stored offsets that do not identify their history are recognized as lost only within this range. Default: as many as the backup has, from 10,000 to 1,000,000.")
     private @Nullable Integer skipped;
 
+    @Option(
+            names = "--allow-missing-first-group",
+            description =
+                    "Restore a partial backup that lacks the first group of an entity type, although the groups that splits have created then start empty too.")
+    private boolean allowsMissingFirstGroup;
+
     private RestoreChoice choice() {
         Integer skip = skipped;
         if (skip != null && (skip < 0 || skip > MAX_SKIPPED)) {
@@ -82,7 +88,8 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         Map<String, Set<String>> named = new TreeMap<>();
         members.forEach((name, nodes) -> named.put(name, new TreeSet<>(List.of(nodes.split(",", -1)))));
-        return new RestoreChoice(named, skip == null ? OptionalInt.empty() : OptionalInt.of(skip));
+        return new RestoreChoice(
+                named, skip == null ? OptionalInt.empty() : OptionalInt.of(skip), allowsMissingFirstGroup);
     }
 
     @Override

@@ -16,7 +16,7 @@ public interface EntityLayoutReader {
      * advanced in between.
      *
      * @param groups the groups that own slices; empty if no slices have ever moved
-     * @param withoutSlices the groups of planned and cancelled splits
+     * @param withoutSlices the groups of planned and cancelled splits, and those that only nodes with data from before a restore can have
      * @param splitOff the groups whose first entities came from another group, and are therefore not in their logs
      * @param phase the phase of the pending split; empty if there is none
      * @param isChanging whether the owner of some slices is about to change

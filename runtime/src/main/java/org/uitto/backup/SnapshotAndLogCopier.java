@@ -149,9 +149,20 @@ final class SnapshotAndLogCopier {
                         .toList();
     }
 
+    /** A busy replica replaces its snapshot while the request to a silent one times out, so it is then asked again. */
     private List<Source> replies() {
+        List<String> addresses = addresses();
+        List<Source> first = replies(addresses);
+        if (first.size() == addresses.size()) {
+            return first;
+        }
+        List<Source> second = replies(first.stream().map(Source::contact).toList());
+        return second.size() == first.size() ? second : first;
+    }
+
+    private List<Source> replies(List<String> addresses) {
         List<CompletableFuture<Optional<Source>>> asked = new ArrayList<>();
-        for (String contact : addresses()) {
+        for (String contact : addresses) {
             asked.add(cluster.<Extent>ask(contact, reply -> new GetExtent(group, reply), timeout)
                     .thenApply(extent -> new Source(
                             contact,

@@ -3,12 +3,14 @@ package org.uitto.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
@@ -60,6 +62,11 @@ public final class BackupLayoutReader implements EntityLayoutReader {
 
     private static Layout describe(EntityTypeKey<?> key, GroupLayout layout) {
         Set<String> splitOff = groupsOf(key, layout, Split::isEffective);
+        Set<String> withoutSlices = new HashSet<>(groupsOf(key, layout, split -> !split.isEffective()));
+        if (layout.initialGroups() > 0) {
+            IntStream.range(layout.nextNumber(), EntityTypeKey.SLICES)
+                    .forEach(number -> withoutSlices.add(GroupLayout.nameOf(key, number)));
+        }
         return new Layout(
                 splitOff.isEmpty()
                         ? List.of()
@@ -67,7 +74,7 @@ public final class BackupLayoutReader implements EntityLayoutReader {
                                 .map(EntityGroup::name)
                                 .sorted()
                                 .toList(),
-                groupsOf(key, layout, split -> !split.isEffective()),
+                withoutSlices,
                 splitOff,
                 layout.pending().map(split -> split.phase().name()).orElse(""),
                 layout.pending().filter(Split::isBeforeCut).isPresent());

@@ -314,7 +314,7 @@ class OperatorCertificateTest {
                         client,
                         RegistryMessage.ACTOR,
                         RegistryMessage.Updated.class,
-                        replyTo -> new RegistryMessage.Update(Registry.EMPTY, replyTo))
+                        replyTo -> new RegistryMessage.Update(Registry.EMPTY, List.of(), replyTo))
                 .join()
                 .refusal()
                 .isPresent());

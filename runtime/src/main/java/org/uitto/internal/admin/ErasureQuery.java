@@ -98,7 +98,10 @@ public record ErasureQuery(
                                 .thenApply(status -> copyOn(status.group(), members))
                         : CompletableFuture.completedFuture(Optional.<Outstanding>empty()))
                 .exceptionally(failure -> Optional.of(new Outstanding(
-                                group.value(), address, "no reply from " + address + ", which may be a former member"))
+                                group.value(),
+                                address,
+                                "no reply from " + address
+                                        + ", which may be a former member; start it, or run \"nodes forget\""))
                         .filter(silent -> nodes.contains(address)))
                 .toCompletableFuture();
     }

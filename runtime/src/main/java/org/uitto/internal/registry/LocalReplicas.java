@@ -1,5 +1,6 @@
 package org.uitto.internal.registry;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -8,6 +9,7 @@ import org.uitto.core.Transition;
 import org.uitto.internal.registry.ReplicaSummary.Phase;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
+import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 import org.uitto.role.internal.RoleObserver;
@@ -38,6 +40,14 @@ public final class LocalReplicas {
         return observers.isEmpty() || observers.values().stream().anyMatch(observer -> observer.mayVote);
     }
 
+    /** Returns the history ids of the replicas that have data or may have some; {@link Lineage#NO_ID} for those that do not know theirs. */
+    public List<Integer> histories() {
+        return observers.values().stream()
+                .filter(observer -> observer.mayHaveData)
+                .map(observer -> observer.historyId)
+                .toList();
+    }
+
     void onInitialMembersChanged() {
         observers.values().forEach(Observer::checkIfEmpty);
     }
@@ -49,6 +59,8 @@ public final class LocalReplicas {
         private long lastTerm;
         volatile ReplicaSummary summary;
         volatile boolean mayVote = true;
+        volatile boolean mayHaveData = true;
+        volatile int historyId = Lineage.NO_ID;
 
         Observer(GroupId group, NodeId self, Runnable checkBootstrap) {
             this.self = self;
@@ -82,9 +94,16 @@ public final class LocalReplicas {
             summary = ReplicaSummary.of(summary.group(), Phase.UNAVAILABLE);
         }
 
+        @Override
+        public void onHistory(int id) {
+            historyId = id;
+        }
+
         private void read(RoleState state, LogView log) {
             configurationIndex = log.configurationIndex();
             lastTerm = log.last().term();
+            mayHaveData = lastTerm > 0; // Neither empty nor a tombstone.
+
             Optional<Configuration> newest = log.configurationAt(log.last().index());
             mayVote = newest.filter(known -> known.isVoter(self)).isPresent();
             summary = state instanceof RoleState.Leader

@@ -77,8 +77,10 @@ public final class RegistryClient implements ClusterNodes {
     }
 
     /** Merges {@code change} into the registry of a node that has replied to a ping. Returns the reason if that failed. */
-    public CompletionStage<Optional<String>> update(String address, Registry change, Duration timeout) {
-        return admin.askAsOperator(path(address), Updated.class, replyTo -> new Update(change, replyTo), timeout)
+    public CompletionStage<Optional<String>> update(
+            String address, Registry change, List<Integer> histories, Duration timeout) {
+        return admin.askAsOperator(
+                        path(address), Updated.class, replyTo -> new Update(change, histories, replyTo), timeout)
                 .handle((reply, failure) -> failure == null
                         ? reply.refusal()
                         : OperatorRefusedException.reasonIn(failure)
@@ -219,7 +221,7 @@ public final class RegistryClient implements ClusterNodes {
                             .collect(Collectors.toMap(NodesStatus.Node::id, NodesStatus.Node::address));
                     Registry changed = change.apply(merged(reports), up).withDecision(clockMillis.getAsLong(), text);
                     return up.values().stream()
-                            .map(address -> update(address, changed, timeout))
+                            .map(address -> update(address, changed, List.of(), timeout))
                             .reduce(
                                     completedFuture(Optional.empty()),
                                     (one, other) -> one.thenCombine(other, (first, second) -> first.or(() -> second)));

@@ -51,7 +51,10 @@ public final class RegistryKryoRegistrar implements KryoRegistrar {
         registrations.register(Ping.class, 676, fields(Ping.class, FIXED_LONG, ref));
         registrations.register(
                 NodeReport.class, 677, fields(NodeReport.class, NODE, state, ids, NODE, activity, registry.optional()));
-        registrations.register(Update.class, 678, fields(Update.class, registry, ref));
+        registrations.register(
+                Update.class,
+                678,
+                fields(Update.class, registry, WireFormat.VAR_INT.list(registrations.limits(), 1), ref));
         registrations.register(Updated.class, 679, fields(Updated.class, TEXT.optional()));
         registrations.register(GetReplicas.class, 680, fields(GetReplicas.class, GROUP.optional(), ref));
         registrations.register(Replicas.class, 681, fields(Replicas.class, replica.list(limits, 1), BOOLEAN));

@@ -66,8 +66,12 @@ public interface RegistryMessage extends NoSerializationVerificationNeeded, Dead
     /** The state of a coordinator, and the reason for it. */
     record Activity(NodesStatus.State state, String reason) {}
 
-    /** Merges {@code change} into a node's registry. Reserved for operators. */
-    record Update(Registry change, ActorRef<Updated> replyTo) implements RegistryMessage {}
+    /**
+     * Merges {@code change} into a node's registry. Reserved for operators.
+     *
+     * @param histories the ids of the histories that a registering node has data of. If there are any, the recipient must have one of them
+     */
+    record Update(Registry change, List<Integer> histories, ActorRef<Updated> replyTo) implements RegistryMessage {}
 
     record Updated(Optional<String> refusal) implements RegistryMessage {}
 

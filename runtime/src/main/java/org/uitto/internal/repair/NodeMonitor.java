@@ -2,6 +2,7 @@ package org.uitto.internal.repair;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -44,6 +45,7 @@ import org.uitto.internal.registry.ReplicaSummary;
 import org.uitto.internal.registry.ReplicaSummary.Phase;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
+import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.ReplicaAddress;
@@ -59,6 +61,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
     private static final int PAGE_BYTES = 16 << 10;
 
     private static final int SUMMARY_BYTES = 32;
+    private static final int MAX_HISTORIES = 1_000;
 
     private record Task(Runnable action) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
 
@@ -203,6 +206,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
                                         members.put(node, address.contact().toString()))));
         remember(members);
         Set<String> addresses = new TreeSet<>(registry.contacts());
+        addresses.addAll(settings.contacts()); // A forgotten node may have returned while this one was down.
         addresses.addAll(members.values());
         registry.value().current().forEach(node -> addresses.add(node.address()));
         addresses.remove(settings.self().orElseThrow().toString());
@@ -262,8 +266,14 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
         NodeRecord own = Objects.requireNonNull(registry.value().nodes().get(self));
         boolean isAuthorized =
                 state.isEnabled() || !OperatorAccess.get(environment.system()).isRequired();
-        if (isAuthorized && !own.equals(theirs.nodes().get(self)) && registering.add(address)) {
-            client.update(address, Registry.of(own), RegistryClient.TIMEOUT)
+        if (isAuthorized
+                && !hosting.running().isEmpty()
+                && !own.equals(theirs.nodes().get(self))
+                && registering.add(address)) {
+            List<Integer> histories = registry.replicas().histories().stream()
+                    .limit(MAX_HISTORIES)
+                    .toList();
+            client.update(address, Registry.of(own), histories, RegistryClient.TIMEOUT)
                     .thenAcceptAsync(
                             refusal -> {
                                 registering.remove(address);
@@ -281,7 +291,8 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
     }
 
     private void onUpdate(Update update) {
-        Optional<String> refusal = OperatorAccess.get(environment.system()).refusal(update);
+        Optional<String> refusal =
+                OperatorAccess.get(environment.system()).refusal(update).or(() -> refusalOf(update.histories()));
         if (refusal.isEmpty()) {
             registry.merge(update.change());
             update.change().decisions().stream()
@@ -289,6 +300,15 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
                     .ifPresent(decision -> environment.log().info("Placement decision: {}", decision.text()));
         }
         update.replyTo().tell(new Updated(refusal));
+    }
+
+    /** A node from before a restore or a rebuild still has this address in its settings. If it were remembered, proxies would find its groups. */
+    private Optional<String> refusalOf(List<Integer> histories) {
+        Set<Integer> own = new HashSet<>(registry.replicas().histories());
+        own.remove(Lineage.NO_ID);
+        return histories.isEmpty() || !Collections.disjoint(own, histories)
+                ? Optional.empty()
+                : Optional.of("it has data, and none of it is from a history of node " + self);
     }
 
     private Stream<ReplicaSummary> replicas(Optional<GroupId> after) {

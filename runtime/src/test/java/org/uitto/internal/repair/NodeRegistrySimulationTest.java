@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.balance.BalancePlan.Move;
+import org.uitto.balance.NodesStatus;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -176,5 +177,25 @@ class NodeRegistrySimulationTest {
         cluster.join(cluster.operator().nodes().forget(n(5), TIMEOUT));
 
         assertFalse(cluster.join(nodes.possibleHolders(TIMEOUT)).contains("n5:1"));
+    }
+
+    @Test
+    void aRebuiltClusterDoesNotRememberTheNodesOfTheFormerOne() {
+        cluster.verify(false);
+        cluster.nodes().forEach(cluster::kill);
+        cluster.wipe(n(1));
+        cluster.stopChecking();
+        cluster.settings().configure(n(1), List.of(n(1)));
+        cluster.start(n(1));
+        cluster.run(10);
+
+        List.of(n(2), n(3)).forEach(cluster::start);
+        cluster.run(20);
+
+        assertEquals(
+                List.of(n(1)),
+                cluster.status().orElseThrow().nodes().stream()
+                        .map(NodesStatus.Node::id)
+                        .toList());
     }
 }

@@ -73,6 +73,7 @@ final class RepairCluster extends SimulatedCluster {
     private final Map<GroupId, Long> committedAt = new HashMap<>();
     private long acknowledgedCount;
     private boolean isLoaded;
+    private boolean isChecking = true;
 
     private RepairCluster(World world, SimulatedSystem system, int nodeCount) {
         super(
@@ -140,6 +141,11 @@ final class RepairCluster extends SimulatedCluster {
     void wipe(NodeId node) {
         world().disks().of(node).wipe();
         checkedGroups().values().forEach(invariants -> invariants.onDataLoss(node));
+    }
+
+    /** Ends the checks for the replicas that start from now on, which may belong to another history. */
+    void stopChecking() {
+        isChecking = false;
     }
 
     void run(long seconds) {
@@ -258,6 +264,9 @@ final class RepairCluster extends SimulatedCluster {
 
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId group) {
+        if (!isChecking) {
+            return observe(process, group, Optional.empty(), List.of());
+        }
         return observe(process, group, Optional.ofNullable(checkedGroups().get(group)), List.of(new RoleObserver() {
             @Override
             public void onTransition(RoleState before, Transition transition, LogView log) {

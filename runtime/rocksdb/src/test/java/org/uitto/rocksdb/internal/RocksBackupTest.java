@@ -111,6 +111,14 @@ class RocksBackupTest {
         writeAndSnapshot(original, 0, COUNT - BATCH);
         BackupReport full = backup(original, "full", Optional.empty());
         writeAndSnapshot(original, COUNT - BATCH, COUNT);
+        waitAtMost(TIMEOUT)
+                .alias("the log is compacted")
+                .until(() -> join(Raft.get(original).operations().status(KEY.group(), address("old"), TIMEOUT))
+                                .group()
+                                .log()
+                                .base()
+                                .index()
+                        > full.contents().groups().get(0).last().index());
         BackupReport next = backup(original, "next", Optional.of(full.file()));
         stopAll();
         assertEquals(Optional.empty(), next.contents().groups().get(0).after());

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.uitto.entity.Entity;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
+import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
@@ -82,6 +83,7 @@ final class EntityCluster extends SimulatedCluster {
                 false,
                 coverage);
         settings().bootstrapDelay(system().system().settings().config().getDuration("uitto.raft.bootstrap-delay"));
+        settings().repair(node -> UittoSettings.of(system().system()).repair());
         // A node finds a group that it has never been in only if its settings list a member, so all nodes list each
         // other.
         nodes().forEach(node ->

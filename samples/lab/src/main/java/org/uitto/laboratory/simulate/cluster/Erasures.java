@@ -81,9 +81,14 @@ final class Erasures {
         if (!requested.isEmpty() && !commands.membersOfAllGroups().equals(commands.contacts())) {
             commands.upgrade(ProtocolVersion.FOURTH); // Only then do former members delete their copies.
         }
+
         EntityErasure erasure = commands.process().entities().erasure();
         for (String id : requested) {
             cluster.retry("An erasure failed", () -> erasure.erase(HashChain.KEY, id, TIMEOUT));
+            if (!cluster.join(erasure.awaitCompletion(HashChain.KEY, id, TIMEOUT)
+                    .handle((first, failure) -> failure == null && first.isComplete()))) {
+                forgetLostNodes();
+            }
             ErasureStatus status = cluster.join(erasure.awaitCompletion(HashChain.KEY, id, EntityCluster.LIMIT));
             violations.require(status.isComplete(), "An erasure did not complete", id, status);
 
@@ -92,5 +97,21 @@ final class Erasures {
             }
         }
         requested.clear();
+    }
+
+    /** An erasure waits for every node that the cluster remembers. The request is refused for the others. */
+    private void forgetLostNodes() {
+
+        for (NodeId node : cluster.nodes()) {
+            if (!cluster.world().node(node).isUp()) {
+                cluster.join(commands.process()
+                        .process()
+                        .raft()
+                        .operations()
+                        .nodes()
+                        .forget(node, Duration.ofSeconds(1))
+                        .handle((done, refusal) -> true));
+            }
+        }
     }
 }

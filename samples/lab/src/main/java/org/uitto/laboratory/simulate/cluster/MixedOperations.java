@@ -232,7 +232,8 @@ final class MixedOperations {
         lost.forEach(cluster::wipe);
         running.removeAll(lost);
         world.runFor(Duration.ofSeconds(2));
-        // This simulation has no node registry, from which a survivor would learn where its former groups are now.
+        // Before version 4 there is no node registry, from which a survivor would learn where its former groups are
+        // now.
         learners.forEach(node -> cluster.settings().configure(node, List.of(), cluster.nodes()));
         learners.forEach(cluster::start);
         commands.connectTo(List.copyOf(running));

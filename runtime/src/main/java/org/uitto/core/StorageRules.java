@@ -48,10 +48,17 @@ record StorageRules(NodeView node, RoleState state) {
             return expected.equals(own) ? admit(transition, Admission.BY_THE_LOG) : transition;
         }
         // The commit index is low after a restart: the entry that admitted this storage may come later in the log.
-        boolean named = expected.equals(own)
-                || node.configuration().storageOf(node.self()).equals(own);
+        boolean named = expected.equals(own) || lastAdmittedStorage().equals(own);
         // Otherwise another storage of this node was admitted since: this one is stale, perhaps a restored copy.
         return named ? transition : startRejoining(transition);
+    }
+
+    /** The newest configuration names no storage of a node that was removed, or has just been added again. */
+    private Optional<StorageId> lastAdmittedStorage() {
+        return node.log()
+                .configurations()
+                .flatMap(known -> known.storageOf(node.self()).stream())
+                .reduce((earlier, later) -> later);
     }
 
     /** Changes {@code transition}, which ends in the rejoining role, so that this node becomes a regular follower. */

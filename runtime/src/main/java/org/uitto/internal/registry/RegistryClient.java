@@ -219,7 +219,8 @@ public final class RegistryClient implements ClusterNodes {
                             .stream()
                             .filter(NodesStatus.Node::isResponsive)
                             .collect(Collectors.toMap(NodesStatus.Node::id, NodesStatus.Node::address));
-                    Registry changed = change.apply(merged(reports), up).withDecision(clockMillis.getAsLong(), text);
+                    Registry changed = change.apply(merged(reports).merge(registry.value()), up)
+                            .withDecision(clockMillis.getAsLong(), text);
                     return up.values().stream()
                             .map(address -> update(address, changed, List.of(), timeout))
                             .reduce(

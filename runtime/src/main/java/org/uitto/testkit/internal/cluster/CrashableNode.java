@@ -108,6 +108,7 @@ public final class CrashableNode implements NodeObserver {
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
         faults.recordStep(Story.Kind.FAULT, node, "halts: " + reason);
+        faults.losses().onCrash(node); // The node restarts the replica, which reads the disk again.
     }
 
     @Override

@@ -22,9 +22,9 @@ import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.EntityType;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.Immutable;
-import org.uitto.replicated.internal.effect.EntityAddress;
 
 /**
  * A reference to an entity. The entity need not exist: one without events is in its empty state. References to the same
@@ -33,7 +33,7 @@ import org.uitto.replicated.internal.effect.EntityAddress;
  * @param <Command> the entity's command type
  */
 @Immutable
-public final class EntityRef<Command> implements InternalRecipientRef<Command>, EntityAddress<Command> {
+public final class EntityRef<Command> implements InternalRecipientRef<Command>, EntityType.Ref<Command> {
     private final EntityTypeKey<Command> typeKey;
     private final String entityId;
     private final transient ActorSystem<?> system;

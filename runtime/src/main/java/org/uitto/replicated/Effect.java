@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
-import org.uitto.replicated.internal.effect.EntityAddress;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
 
@@ -80,7 +79,7 @@ public class Effect<Event, State> {
      * @throws IllegalArgumentException for any other reference
      */
     public <M> Effect<Event, State> thenSend(RecipientRef<M> receiver, M message) {
-        return receiver instanceof EntityAddress<?> entity
+        return receiver instanceof EntityType.Ref<?> entity
                 ? sendTo(entity.typeKey(), entity.entityId(), message)
                 : then(new Send<>(Send.groupOf(receiver), "", 0, message));
     }

@@ -15,4 +15,14 @@ public interface EntityType<Command> {
 
     /** Returns the slice of an entity. */
     int sliceOf(String entityId);
+
+    /** One entity of a type, as the receiver of a durable message. Implemented by {@code EntityRef}. */
+    @DoNotInherit
+    interface Ref<Command> {
+        /** Returns the entity type. */
+        EntityType<Command> typeKey();
+
+        /** Returns the entity id. */
+        String entityId();
+    }
 }

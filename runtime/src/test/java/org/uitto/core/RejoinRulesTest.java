@@ -309,4 +309,28 @@ class RejoinRulesTest {
         HelloReply reply = (HelloReply) messagesTo(B, greeted).get(0);
         assertTrue(reply.forgotten());
     }
+
+    @Test
+    @DisplayName("A15 a readmitted node keeps its storage while it replays its log, also if it was removed since")
+    void aRemovalDoesNotHideTheReadmission() {
+        SoloNode node = SoloNode.follower(3, log());
+        StorageId own = node.storages.record().own();
+        Configuration earlier = configured(1).configurationAt(1).orElseThrow().with(A, NEW);
+        var others = new TreeMap<>(earlier.members());
+        others.remove(A);
+        node.on(new AppendEntries(
+                3,
+                B,
+                at(0, 0),
+                List.of(
+                        configuration(at(3, 1), earlier),
+                        configuration(at(3, 2), earlier.with(A, own)),
+                        configuration(at(3, 3), Configuration.of(others))),
+                1));
+
+        node.on(new Heartbeat(3, B, 1, 5, true));
+
+        assertInstanceOf(Follower.class, node.state);
+        assertEquals(own, node.storages.record().own());
+    }
 }

@@ -1,5 +1,6 @@
 package org.uitto.recovery;
 
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -17,12 +18,17 @@ import org.uitto.recovery.internal.RecoveryAgent;
 @InternalApi
 public sealed interface RecoveryMessage extends NoSerializationVerificationNeeded {
     /** A request to a node. */
-    non-sealed interface Order extends RecoveryMessage {
+    sealed interface Order extends RecoveryMessage permits BeginAgain, JoinAnew, Identify, Fence {
         /** Returns the group that the request is for. */
         GroupId group();
 
         /** Returns the recipient of the outcome. */
         ActorRef<Outcome> replyTo();
+
+        /** Returns the slices that the replica must stop serving, if that is all that is requested. */
+        default Optional<BitSet> fencedSlices() {
+            return Optional.empty();
+        }
     }
 
     /**

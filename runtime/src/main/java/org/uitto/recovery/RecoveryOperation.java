@@ -25,7 +25,6 @@ import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.RecoveryOutcome.Result;
 import org.uitto.recovery.RecoveryPlan.Survivor;
-import org.uitto.recovery.internal.Fence;
 import org.uitto.role.GroupStatus;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 

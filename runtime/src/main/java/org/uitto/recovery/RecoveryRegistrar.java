@@ -19,7 +19,6 @@ import org.uitto.recovery.RecoveryMessage.BeginAgain;
 import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Outcome;
-import org.uitto.recovery.internal.Fence;
 
 /** Registers the serializers of {@link RecoveryMessage}. Listed in {@code uitto.kryo.registrars}. */
 @InternalApi

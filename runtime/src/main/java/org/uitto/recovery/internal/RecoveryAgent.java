@@ -45,7 +45,7 @@ public final class RecoveryAgent {
      * @param self this node's id
      * @param whileStopped stops the replica of a group, runs a task that may block, and restarts the replica
      * @param commitIndex asks the replica of a group for its commit index, which is not stored
-     * @param fences receives the slices of each {@link Fence}
+     * @param fences receives the {@link Order#fencedSlices}
      */
     public record AgentSetup(
             NodeId self,
@@ -72,9 +72,9 @@ public final class RecoveryAgent {
 
     /** A replica that does not reply counts as knowing of no commit beyond its snapshot. */
     private static void prepare(ActorSystem<?> system, AgentSetup setup, Order order) {
-        if (order instanceof Fence fence) {
-            setup.fences().put(fence.group(), fence.slices());
-            fence.replyTo().tell(new Outcome("", Optional.empty()));
+        if (order.fencedSlices().isPresent()) {
+            setup.fences().put(order.group(), order.fencedSlices().get());
+            order.replyTo().tell(new Outcome("", Optional.empty()));
             return;
         }
         setup.commitIndex()

@@ -48,6 +48,8 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  */
 @InternalApi
 public final class ArteryTransport implements PeerTransport {
+    private static final int MAX_UNANSWERED_PRE_VOTES = 8;
+
     private final Remoting remoting;
     private final Members members;
     private final GroupId group;
@@ -55,6 +57,7 @@ public final class ArteryTransport implements PeerTransport {
     private final ActorRef<NodeHub.Message> hub;
     private final Map<ReplicaAddress, ActorRef<RaftInput>> peers = new HashMap<>();
     private final Map<ReplicaAddress, ActorRef<SnapshotTransfer>> snapshots = new ConcurrentHashMap<>();
+    private final Map<NodeId, Integer> unansweredPreVotes = new HashMap<>();
     private final Discovery discovery;
     private final LargeMessages messages;
     private final SnapshotChannelSelector snapshotChannels = new SnapshotChannelSelector();
@@ -150,6 +153,7 @@ public final class ArteryTransport implements PeerTransport {
     @Override
     public void heardFrom(NodeId node, String address) {
         contacts.heardFrom(node, address);
+        unansweredPreVotes.remove(node);
     }
 
     @Override
@@ -215,7 +219,11 @@ public final class ArteryTransport implements PeerTransport {
 
     @Override
     public void send(NodeId to, PeerEnvelope envelope) {
-        if (isDiscoveryMessage(envelope.message())) {
+        if (envelope.message() instanceof RequestPreVote
+                && unansweredPreVotes.merge(to, 1, Integer::sum) % MAX_UNANSWERED_PRE_VOTES == 0) {
+            // The peer may have restarted. It does not announce that if its log is too old to list this node.
+            contacts.addressOf(to).ifPresent(address -> send(ReplicaAddress.at(address.contact()), envelope));
+        } else if (isDiscoveryMessage(envelope.message())) {
             List<ReplicaAddress> addresses = contacts.candidateAddresses(to);
             for (int i = 0; i < addresses.size(); i++) {
                 send(addresses.get(i), i == 0 ? envelope : withoutCommitIndex(envelope));

@@ -24,11 +24,15 @@ final class ActorRefRewriter {
                     : List.of();
             List<Class<?>> types =
                     accessors.stream().<Class<?>>map(Method::getReturnType).toList();
-            return Stream.of(type.getConstructors())
+            return Stream.of(type.getDeclaredConstructors())
                     .filter(constructor ->
                             types.contains(ActorRef.class) && types.equals(List.of(constructor.getParameterTypes())))
                     .findFirst()
-                    .map(constructor -> new Shape(accessors, constructor));
+                    .map(constructor -> {
+                        constructor.setAccessible(true);
+                        accessors.forEach(accessor -> accessor.setAccessible(true));
+                        return new Shape(accessors, constructor);
+                    });
         }
     };
 

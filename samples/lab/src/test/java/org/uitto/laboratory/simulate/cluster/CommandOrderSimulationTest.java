@@ -149,4 +149,10 @@ class CommandOrderSimulationTest {
         search(actor(), 1, 5_000);
         search(entities(), 5_001, 5_000);
     }
+
+    /** The only electable node has the address of a former incarnation of a voter whose configuration does not list it. */
+    @Test
+    void aCandidateReachesARestartedVoterThatDoesNotKnowIt() throws InterruptedException {
+        search(actor(), 1_155, 1);
+    }
 }

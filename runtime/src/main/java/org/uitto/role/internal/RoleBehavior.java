@@ -118,7 +118,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                 .onMessage(GetSnapshot.class, question -> same(node.snapshots()::reportCurrent))
                 .onMessage(
                         ReplaceState.class,
-                        request -> same(() -> node.snapshots().fetchState(request)))
+                        request -> same(() -> node.snapshots().fetchState(request, state.leader())))
                 .onMessageEquals(ElectionTimerFired.INSTANCE, this::onElectionTimer)
                 .onMessageEquals(HeartbeatTick.INSTANCE, this::onHeartbeatTick)
                 .onMessageEquals(ConflictTick.INSTANCE, this::onConflictTick)

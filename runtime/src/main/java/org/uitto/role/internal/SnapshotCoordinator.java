@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.slf4j.Logger;
 import org.uitto.log.LogPosition;
+import org.uitto.log.NodeId;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.LogView;
@@ -99,8 +100,11 @@ final class SnapshotCoordinator {
     }
 
     /** Fetches a snapshot that this node needs for its state but not for its log. */
-    void fetchState(ReplaceState request) {
-        if (!log.contains(request.snapshot().position())) {
+    void fetchState(ReplaceState request, Optional<NodeId> leader) {
+        // A learner that inherits its state acknowledges nothing without a snapshot, so its leader sends no further
+        // entries.
+        boolean isFirstFromLeader = log.snapshot().isEmpty() && leader.equals(Optional.of(request.source()));
+        if (!isFirstFromLeader && !log.contains(request.snapshot().position())) {
             return; // It could not be used. Entries or a snapshot from the leader come first.
         }
 

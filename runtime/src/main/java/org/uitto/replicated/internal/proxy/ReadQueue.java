@@ -28,7 +28,8 @@ import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
  */
 final class ReadQueue {
     /** A ReadIndex request in flight, and the reads that wait for it. */
-    private record IndexRequest(long ticket, long askedAtNanos, List<PendingCommand> reads) {}
+    private record IndexRequest(
+            long ticket, ActorRef<ReplicaInput> leader, long askedAtNanos, List<PendingCommand> reads) {}
 
     /** The latest read index from the leader, and when it was requested. */
     private record KnownIndex(long index, long askedAtNanos) {}
@@ -139,8 +140,12 @@ final class ReadQueue {
     }
 
     private void requestIndex(ActorRef<ReplicaInput> leader, long nowNanos) {
+        pendingRequest.filter(request -> !request.leader().equals(leader)).ifPresent(request -> {
+            requeue(request);
+            indexBackoff.reset(); // A new leader has not caused it.
+        });
         if (pendingRequest.isEmpty() && !needsIndex.isEmpty()) {
-            pendingRequest = Optional.of(new IndexRequest(nextTicket++, nowNanos, needsIndex));
+            pendingRequest = Optional.of(new IndexRequest(nextTicket++, leader, nowNanos, needsIndex));
             needsIndex = new ArrayList<>();
             indexBackoff.attempted(nowNanos);
             leader.tell(new GetReadIndex(returnAddress, pendingRequest.get().ticket()));
@@ -269,10 +274,7 @@ final class ReadQueue {
      * out.
      */
     List<PendingCommand> tick(long nowNanos) {
-        pendingRequest.filter(request -> indexBackoff.isDue(nowNanos)).ifPresent(request -> {
-            needsIndex.addAll(0, request.reads());
-            pendingRequest = Optional.empty();
-        });
+        pendingRequest.filter(request -> indexBackoff.isDue(nowNanos)).ifPresent(this::requeue);
         List<SentReads> overdue = new ArrayList<>();
         sent.removeIf(reads -> isOverdue(reads, nowNanos) && overdue.add(reads));
         if (overdue.stream().anyMatch(reads -> reads.minIndex() != ReadBatch.BY_LEASE)) {
@@ -288,6 +290,11 @@ final class ReadQueue {
                 - Backoff.nanosAfter(settings.suspectAfter(), reads.batch().sendCount());
         return lateNanos >= RetryTimeouts.MAX_SUSPENSION_NANOS
                 || (lateNanos >= 0 && !isReceivingFrom.test(reads.replica()));
+    }
+
+    private void requeue(IndexRequest lost) {
+        needsIndex.addAll(0, lost.reads());
+        pendingRequest = Optional.empty();
     }
 
     private void requeue(SentReads lost) {

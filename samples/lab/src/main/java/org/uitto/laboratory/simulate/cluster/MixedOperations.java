@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.uitto.balance.BalanceGoal;
 import org.uitto.entity.EntityGroup;
@@ -198,6 +199,7 @@ final class MixedOperations {
         if (learners.isEmpty() || refuge.isEmpty()) {
             return;
         }
+        awaitDeletionByFormerMembers(group);
         commands.groups().forEach(commands::awaitMembers);
         if (commands.groups().stream()
                 .allMatch(each -> Collections.disjoint(
@@ -221,6 +223,19 @@ final class MixedOperations {
                 commands.groups().equals(groups),
                 "A recovery abandoned a group",
                 () -> commands.groups() + " are left of " + groups);
+    }
+
+    /** A node with data from before a recovery halts when it is added to that group. */
+    private void awaitDeletionByFormerMembers(String group) {
+        Configuration members = commands.configurationOf(group);
+        BooleanSupplier isDeleted = () -> running.stream()
+                .filter(node -> !members.isMember(node))
+                .flatMap(node -> commands.status(node, group).stream())
+                .allMatch(status -> status.group().lastLog().term() == 0);
+        if (!isDeleted.getAsBoolean()) {
+            commands.upgrade(ProtocolVersion.FOURTH);
+            cluster.await("A former member did not delete its data", isDeleted, () -> group);
+        }
     }
 
     private void loseAndRecover(String group, List<NodeId> lost, List<NodeId> learners) {

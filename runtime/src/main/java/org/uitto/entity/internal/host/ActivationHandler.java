@@ -104,7 +104,7 @@ final class ActivationHandler<Command> {
                 source == Source.STASH && !has(effect, Unhandled.class) ? activation.unstashed : null;
         StashedCommand stashed = !has(effect, PostCommitSideEffect.Stash.class)
                 ? null
-                : Objects.requireNonNullElseGet(unstashed, () -> stash(entities, activation, command, source, events));
+                : Objects.requireNonNullElseGet(unstashed, () -> stash(activation, command, source, events));
         if (unstashed != null && stashed == null) {
             events.addAll(removalOf(activation, unstashed, false));
         }
@@ -159,7 +159,6 @@ final class ActivationHandler<Command> {
 
     /** Returns the item for the stash. A client's command is replicated by one of the {@code events}, because its session counts it as done. */
     private StashedCommand stash(
-            EntityTable entities,
             Activation<Command> activation,
             Object command,
             Source source,

@@ -19,7 +19,7 @@ public record IdentityFile(Format format, UUID id, String owner) {
     private static final Pattern FIELDS =
             Pattern.compile("(?d).*\nid (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})\nowner (.*)\ncrc .*\n");
 
-    /** What a folder holds, with its words in the file and in messages. */
+    /** The kind of store in a folder, with its names in the file and in messages. */
     public enum Store {
         JOURNAL("uitto-journal ", "uitto.journal", "a journal", "The journal in %s belongs"),
         SNAPSHOTS("uitto-snapshots ", "uitto.snapshot-store", "snapshots", "The snapshots in %s belong");

@@ -17,7 +17,7 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * Finds out whether a replica calls a group in vain: {@code uitto.members} may list a node that is not a member, and a node may have been removed
+ * Checks whether a replica sends hellos to a group of which it is no member: {@code uitto.members} may list a node that is not a member, and a node may have been removed
  * while it was down. The result holds until a leader contacts the replica, as it does with every new member. Observes one start of a replica.
  */
 public final class NonMemberCheck implements RoleObserver {

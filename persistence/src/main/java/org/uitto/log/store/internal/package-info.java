@@ -1,4 +1,4 @@
-/** What the persistent actors on the journal of the Raft logs have in common. */
+/** Shared code of the persistent actors on the journal of the Raft logs. */
 @NullMarked
 package org.uitto.log.store.internal;
 

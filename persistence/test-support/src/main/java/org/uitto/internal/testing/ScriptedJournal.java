@@ -32,7 +32,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
         return SCRIPTS.computeIfAbsent(name, added -> new Script());
     }
 
-    /** What to do with a write. */
+    /** The treatment of a write. */
     public enum Treatment {
         STORE,
         HOLD,
@@ -50,7 +50,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
         private Optional<RuntimeException> replayFailure = Optional.empty();
         private Optional<RuntimeException> highestNumberFailure = Optional.empty();
 
-        /** What to do with each write from now on; those that are held stay so. */
+        /** Sets the treatment of all later writes. Held writes stay held. */
         public synchronized void treatWritesWith(Treatment newTreatment) {
             treatment = newTreatment;
         }

@@ -66,7 +66,7 @@ public final class EntityActor<Command> {
 
     private record ReceiveTimedOut(long number) implements NoSerializationVerificationNeeded {}
 
-    /** What a started actor has. */
+    /** The resources of a started actor. */
     private static final class Started {
         final ActorCell cell;
 

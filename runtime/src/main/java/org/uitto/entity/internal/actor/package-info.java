@@ -1,4 +1,4 @@
-/** What an activation of an entity has of a Pekko actor: a reference, children, timers and a stash. */
+/** The Pekko actor of an entity's activation: its reference, children, timers and stash. */
 @NullMarked
 package org.uitto.entity.internal.actor;
 

@@ -66,7 +66,7 @@ final class ActiveEntityCache<Command> {
     private boolean hasLoggedPassivationFailure;
     private boolean hasLoggedLostChange;
 
-    /** How many events of each class were applied in place, up to {@link #FIRST_EVENTS}. */
+    /** The number of events of each class that were applied in place, up to {@link #FIRST_EVENTS}. */
     private final Map<Class<?>, Integer> eventCounts = new HashMap<>();
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.

@@ -22,7 +22,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     /** Odd, so that every slice starts a sample in turn, and far from simple fractions, so that consecutive samples overlap little. */
     private static final int SAMPLE_STRIDE = 633;
 
-    /** What the store needs to know about commands, events and behaviors. */
+    /** The store's view of commands, events and behaviors. */
     public interface Host {
         /** Adds what a command or an event reads besides its own entity: entity ids, {@link RowKey}s and {@link PageQuery}s. */
         void addRequiredKeys(EntityTable table, Object commandOrEvent, Consumer<Object> keys);

@@ -34,7 +34,7 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
     /** The readers retry after this time. */
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(3);
 
-    /** How long copies of events that expire may outlive the originals. */
+    /** The time by which copies of expiring events may outlive the originals. */
     private static final Duration MAX_AGE = Duration.ofHours(1);
 
     sealed interface Input extends NoSerializationVerificationNeeded {}

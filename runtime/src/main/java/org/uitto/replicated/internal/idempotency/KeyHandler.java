@@ -32,7 +32,7 @@ final class KeyHandler {
     private static final int SWEEPS_PER_LIFETIME = 4;
     private static final int MAX_AWAITED_REPLIES = 10_000;
 
-    /** How long after the first command a repeat waits for a reply that the effect has not sent. */
+    /** The time after the first command during which a repeat waits for a reply that the effect has not sent. */
     private static final long LATE_REPLY_MILLIS = 60_000;
 
     private static final byte[] NO_REPLY = {};

@@ -181,7 +181,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
         }
     }
 
-    /** What a failure means for the command; see {@link ReplicationException}. A new cause gets an {@link ErrorCode}, not a constant here. */
+    /** The meaning of a failure for the command; see {@link ReplicationException}. A new cause gets an {@link ErrorCode}, not a constant here. */
     enum Failure {
         /** Not handled, because this node is not the leader. */
         NOT_LEADER,

@@ -329,7 +329,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Behavior<Object> onResults(CommandResults results) {
         long firstBefore = commands.firstUnanswered();
-        // Results that nobody awaits may come from a history that the proxy has left.
+        // Results that no command awaits may come from a history that the proxy has left.
         if (resultHandler.onResults(results.results())) {
             tokens.seen(results.appliedIndex(), Lineage.UNKNOWN);
         }

@@ -17,7 +17,7 @@ import org.uitto.laboratory.cluster.LoadGenerator;
 
 /** Counts the replies and failures of a load, and measures its latencies in phases. Thread-safe. */
 public class Latencies<Reply> implements ClosedLoopLoadGenerator.Listener<Reply> {
-    /** What happens during a phase. */
+    /** The work that runs during a phase. */
     public interface Action {
         /** Returns at the end of the phase. */
         void run() throws InterruptedException, ExecutionException, TimeoutException;

@@ -159,10 +159,7 @@ final class ActivationHandler<Command> {
 
     /** Returns the item for the stash. A client's command is replicated by one of the {@code events}, because its session counts it as done. */
     private StashedCommand stash(
-            Activation<Command> activation,
-            Object command,
-            Source source,
-            List<EntityEvent> events) {
+            Activation<Command> activation, Object command, Source source, List<EntityEvent> events) {
         activation.stash.requireRoom(activation.instance.behavior().stashCapacity(), context.system());
         if (source == Source.SELF) {
             return new StashedCommand(0, command);

@@ -20,7 +20,7 @@ import org.uitto.laboratory.internal.chart.Chart;
 import org.uitto.samples.journals.PostgresqlServer;
 
 /**
- * Measures every figure of {@code docs/reference/performance.md}, prints its tables and writes its chart. Two systems run at a time and take
+ * Measures an embedding application for {@code docs/reference/performance.md}, prints tables and writes a chart. Two systems run at a time and take
  * short turns, so that background load affects both equally. Run it with the Maven profile {@code versus}.
  */
 final class Performance {
@@ -93,8 +93,12 @@ final class Performance {
             database.createDatabase("carts");
             try (Connection connection = database.connect("carts");
                     Statement statement = connection.createStatement()) {
-                statement.execute(
-                        Resources.toString(Resources.getResource("schema/postgres/postgres-create-schema.sql"), UTF_8));
+                String schema =
+                        Resources.toString(Resources.getResource("schema/postgres/postgres-create-schema.sql"), UTF_8);
+                // One at a time, because CREATE INDEX CONCURRENTLY cannot run in a pipeline.
+                for (String sql : schema.split(";", -1)) {
+                    statement.execute(sql);
+                }
             }
             try (PerformanceCluster uitto = new PerformanceCluster("Uitto", EMBEDDED);
                     PerformanceCluster pekko = new PerformanceCluster(

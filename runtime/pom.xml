@@ -91,7 +91,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Benchmarks of single parts; see docs/reference/performance.md. -->
+      <!-- Benchmarks of single parts; see docs/reference/benchmarks.md. -->
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>

@@ -329,7 +329,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/reference/performance.md. -->
+      <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/reference/benchmarks.md. -->
       <id>versus</id>
       <properties>
         <!-- Or BesideRedis, Performance, BesideRelease, ShopBenchmark, with their packages: each says what its arguments are. -->

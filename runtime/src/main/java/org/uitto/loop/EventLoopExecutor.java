@@ -30,7 +30,6 @@ import scala.concurrent.ExecutionContext;
  *
  * <p>Uitto's own dispatchers use their {@code fork-join-executor} instead on a machine with more than {@code uitto.event-loop.max-cores}.
  * The one for handlers also does while the loop is congested.
- *
  */
 public final class EventLoopExecutor extends ExecutorServiceConfigurator {
     private static final Map<ActorSystem.Settings, WeakReference<EventLoop>> LOOPS = new WeakHashMap<>();
@@ -67,7 +66,7 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
                 LOOPS.put(prerequisites.settings(), new WeakReference<>(loop));
                 prerequisites
                         .scheduler()
-                        .scheduleAtFixedRate(
+                        .scheduleWithFixedDelay(
                                 StallDetector.INTERVAL,
                                 StallDetector.INTERVAL,
                                 loop.stalls(),

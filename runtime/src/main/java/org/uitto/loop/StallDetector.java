@@ -4,19 +4,20 @@ import java.time.Duration;
 
 /**
  * Keeps slow tasks from delaying consensus on an {@link EventLoop}. It counts its own runs instead of reading a clock, so a pause of the
- * whole process is not a stall. One thread runs it every {@link #INTERVAL}.
+ * whole process is not a stall. One thread runs it with a fixed delay: at a fixed rate, the runs that a pause has missed would follow at once.
  */
 final class StallDetector implements Runnable {
+    /** The delay between runs. Pekko's timer adds up to a tick of 10 ms. */
     static final Duration INTERVAL = Duration.ofMillis(20);
 
     /** The intervals after which a task loses the loop. */
-    static final int BLOCKED_INTERVALS = 2;
+    static final int BLOCKED_INTERVALS = 3;
 
     /** The intervals that tasks and sockets may wait behind many tasks that are each too short to count as blocked. */
     static final int DELAYED_INTERVALS = 5;
 
     /** The intervals after a stall during which handlers stay off the loop. */
-    static final int CONGESTED_INTERVALS = 50;
+    static final int CONGESTED_INTERVALS = 35;
 
     private final EventLoop loop;
     private long lastStep;

@@ -308,7 +308,12 @@ final class ActivationHandler<Command> {
         if (!(command.message() instanceof Step || command.message() instanceof KeyedCommand)) {
             activation.instance.actor().drop(command.message());
         }
-        activations.logDrop(activation, command.message(), "it was rejected: " + reason);
+        String subject = command.message() == Step.UNSTASH
+                ? "a stashed command"
+                : command.message() instanceof Step step
+                        ? "its own step " + step
+                        : "a " + KeyedCommand.unwrap(command.message()).getClass().getName();
+        activations.logUnhandled(activation, subject, "it was rejected: " + reason);
         if (isTemporary && activation.stopTimer.isCancelled()) {
             activation.stopTimer = activations.after(
                     definition.activation.restartBackoff(), () -> activations.next(activation, Step.RESTART));

@@ -304,18 +304,19 @@ final class Activations<Command> {
         } catch (IllegalStateException e) {
             LOG.error("Entity {} of {} drops a stashed command", activation.id, definition.key.name(), e);
         }
-        logDrop(activation, command, reason);
+        logUnhandled(activation, "a stashed " + command.getClass().getName(), reason);
         activation.instance.actor().drop(command);
     }
 
-    void logDrop(Activation<Command> activation, Object command, String reason) {
+    /** Logs once per activation. */
+    void logUnhandled(Activation<Command> activation, String subject, String reason) {
         if (!activation.hasLoggedDrop) {
             activation.hasLoggedDrop = true;
             LOG.warn(
-                    "A {} for entity {} of {} is dropped, because {}",
-                    command.getClass().getName(),
+                    "Entity {} of {} has not handled {}, because {}. A command becomes a dead letter; a message of thenSend is retried.",
                     activation.id,
                     definition.key.name(),
+                    subject,
                     reason);
         }
     }

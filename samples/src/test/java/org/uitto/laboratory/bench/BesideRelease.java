@@ -34,11 +34,14 @@ final class BesideRelease {
 
     /** The processes of one version. */
     private static final class Version implements AutoCloseable {
-        private final LocalCluster nodes = LocalCluster.create(SampleActor.COUNTER);
+        private final LocalCluster nodes;
         private final Process client;
         private final PrintWriter clientInput;
 
-        Version(Path jar) throws Exception {
+        Version(Path jar, boolean hasEntities) throws Exception {
+            nodes = LocalCluster.create(
+                    hasEntities ? List.of(SampleActor.COUNTER, SampleActor.LEAVES) : List.of(SampleActor.COUNTER),
+                    new LocalCluster.Options("", hasEntities ? List.of("-Xmx2g") : List.of()));
             try (FileSystem files = FileSystems.newFileSystem(jar)) {
                 Files.copy(
                         files.getPath("config/cluster.conf"),
@@ -88,12 +91,14 @@ final class BesideRelease {
     /**
      * Arguments: the older jar, the newer one, rounds to warm up, rounds to measure, and optionally the numbers of commands in
      * flight. A round takes 1 s for each of these numbers. With {@code 256:50}, 50 % of the 256 commands are reads.
+     * {@code 256/1000000} writes to a million entities, which the first rounds create.
      */
     public static void main(String[] arguments) throws Exception {
         List<String> inFlight =
                 arguments.length > 4 ? Stream.of(arguments).skip(4).toList() : DEFAULT_IN_FLIGHT;
-        try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath());
-                Version newer = new Version(Path.of(arguments[1]).toAbsolutePath())) {
+        boolean hasEntities = inFlight.stream().anyMatch(level -> level.contains("/"));
+        try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath(), hasEntities);
+                Version newer = new Version(Path.of(arguments[1]).toAbsolutePath(), hasEntities)) {
             List<List<Turn[]>> pairs = inFlight.stream()
                     .<List<Turn[]>>map(level -> new ArrayList<>())
                     .toList();

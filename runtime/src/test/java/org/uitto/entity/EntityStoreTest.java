@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -171,24 +170,43 @@ class EntityStoreTest {
     void erasesTheStateAndTheIdempotencyKeysFromAllFiles(boolean isOnDisk) {
         NotebookCluster cluster = started(isOnDisk);
         String keyPrefix = new String(KeyRows.prefixOf(0, "id").bytes(), StandardCharsets.ISO_8859_1);
-        Predicate<String> isStored = text -> cluster.nodes().stream()
-                .anyMatch(node -> cluster.world()
-                        .disks()
-                        .of(node)
-                        .contents(cluster.system().system())
-                        .contains(text));
         for (int i = 0; i < 2; i++) {
             assertEquals(1, cluster.writeOnce("id", "secret."));
             cluster.snapshot();
             cluster.restartAll();
         }
-        assertTrue(isStored.test("secret"));
+        assertTrue(isStored(cluster, "secret"));
 
         cluster.join(cluster.client().erasure().erase(Notebook.KEY, "id", TIMEOUT));
         cluster.join(cluster.client().erasure().awaitCompletion(Notebook.KEY, "id", Duration.ofMinutes(1)));
 
-        assertFalse(isStored.test("secret"));
-        assertFalse(isStored.test(keyPrefix));
+        assertFalse(isStored(cluster, "secret"));
+        assertFalse(isStored(cluster, keyPrefix));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void erasesAnEntityThatHasMovedBeforeTheFirstSnapshot(boolean isOnDisk) {
+        NotebookCluster cluster = started(isOnDisk);
+        cluster.settings().comparesStates(false); // A comparison would write to the store.
+        cluster.restartAll();
+        cluster.write(List.of("id"), "secret.");
+        cluster.join(cluster.client().split(Notebook.KEY.sliceOf("id"), Duration.ofMinutes(1)));
+        assertTrue(isStored(cluster, "secret"));
+
+        cluster.join(cluster.client().erasure().erase(Notebook.KEY, "id", TIMEOUT));
+        cluster.join(cluster.client().erasure().awaitCompletion(Notebook.KEY, "id", Duration.ofMinutes(1)));
+
+        assertFalse(isStored(cluster, "secret"));
+    }
+
+    private static boolean isStored(NotebookCluster cluster, String text) {
+        return cluster.nodes().stream()
+                .anyMatch(node -> cluster.world()
+                        .disks()
+                        .of(node)
+                        .contents(cluster.system().system())
+                        .contains(text));
     }
 
     @ParameterizedTest

@@ -63,6 +63,14 @@ final class ChangeWriter {
                 number, table.disk().needsTimers() ? copy.read(view -> moreTimers(view, table.disk())) : null, error);
     }
 
+    /** Writes the slices that a split has moved. They may be released before the group's own first write, which must then delete them. */
+    void writeHandover(EntityTable handover) {
+        if (extent == null) {
+            extent = SliceRange.ALL;
+        }
+        writeParts(List.of(handover)).requireComplete();
+    }
+
     void clip(SliceRange range) {
         copy.clip(EntityKeys.startOf(range.firstSlice()), EntityKeys.startOf(range.endSlice()));
     }

@@ -25,7 +25,7 @@ final class StoreOpener {
     /** Shares the files of the parent of a split, in a task of that one. */
     EntityTable fromHandover(EntityTable handover, String folder) {
         DiskStore parent = handover.disk().store();
-        parent.writer.writeParts(List.of(handover)).requireComplete();
+        parent.writer.writeHandover(handover);
         store.copy.openCopyOf(parent.copy, folder);
         store.writer.clip(handover.rangeOrAll());
         return CheckpointedEntities.of(handover).in(store);

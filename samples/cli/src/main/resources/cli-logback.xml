@@ -34,6 +34,8 @@
   <logger name="org.uitto.journal.SegmentJournal" level="${UITTO_LOG_LEVEL:-WARN}"/>
   <!-- Who leads, and whom a leader misses: as config/uitto.service has it. -->
   <logger name="org.uitto.Raft" level="${UITTO_RAFT_LOG_LEVEL:-${UITTO_LOG_LEVEL:-WARN}}"/>
+  <!-- Automatic moves, and the deletion of a former member's data. -->
+  <logger name="org.uitto.Placement" level="INFO"/>
   <logger name="org.uitto.role.internal.Recovering" level="${UITTO_LOG_LEVEL:-OFF}"/>
 
   <root level="${UITTO_LOG_LEVEL:-WARN}">

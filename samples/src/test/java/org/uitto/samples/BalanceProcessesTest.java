@@ -231,6 +231,11 @@ class BalanceProcessesTest {
                 assertEquals(List.of(), List.copyOf(deposits.failures));
                 assertEquals(deposits.nanos.size(), sum);
                 await().until(() -> Files.readString(cluster.outputOf("a")).contains("has deleted its data of group"));
+                StringBuilder logs = new StringBuilder();
+                for (String node : nodes) {
+                    logs.append(Files.readString(cluster.outputOf(node)));
+                }
+                assertTrue(logs.toString().contains("remove c, because node c has been silent"), logs::toString);
                 assertEquals(0, run(cluster, "nodes", "pause").exitCode());
                 awaitNodes(cluster, out -> out.contains("is paused"));
             } finally {

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.admin.AdminClient;
@@ -58,6 +59,11 @@ public interface NodeEnvironment {
     }
 
     Remoting remoting();
+
+    /** Returns the log of what is moved between nodes, and why. It has its own name, so that operators can enable only that. */
+    default Logger placementLog() {
+        return LoggerFactory.getLogger("org.uitto.Placement");
+    }
 
     /** Returns the folders of the files that the snapshots of a group own; the same instance in every call. */
     SnapshotFolders snapshotFolders(GroupId group);

@@ -99,7 +99,7 @@ final class ReplicaDeletion {
                     deleteData(),
                     (done, failure) -> new RunTask(failure == null ? this::markDeleted : () -> onFailure(failure)));
         } else {
-            environment.log().info("Node {} has deleted its data of group {}, which it has left", self, order.group());
+            environment.placementLog().info("Node {} has deleted its data of group {}, which it has left", self, order.group());
             restart.run();
         }
     }

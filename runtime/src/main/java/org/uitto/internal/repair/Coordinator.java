@@ -296,7 +296,7 @@ final class Coordinator {
     }
 
     private void record(String decision) {
-        environment.log().info("Placement decision: {}", decision);
+        environment.placementLog().info("Placement decision: {}", decision);
         registry.merge(registry.value().withDecision(environment.clock().millis(), decision));
     }
 }

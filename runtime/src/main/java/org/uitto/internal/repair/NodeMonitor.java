@@ -297,7 +297,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
             registry.merge(update.change());
             update.change().decisions().stream()
                     .reduce((earlier, later) -> later)
-                    .ifPresent(decision -> environment.log().info("Placement decision: {}", decision.text()));
+                    .ifPresent(decision -> environment.placementLog().info("Placement decision: {}", decision.text()));
         }
         update.replyTo().tell(new Updated(refusal));
     }

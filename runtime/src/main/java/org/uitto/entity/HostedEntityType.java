@@ -168,7 +168,13 @@ final class HostedEntityType<Command> {
             }
             layout = next;
             store.accept(next);
-            next.pending().ifPresent(this::learnAddresses);
+            // A restored log has splits with the addresses of another cluster. A backup never ends before a cut.
+            if (next.pending().filter(Split::isBeforeCut).isPresent()) {
+                router.reader()
+                        .read(Consistency.linearizable(), true)
+                        .thenAccept(current ->
+                                current.pending().filter(Split::isBeforeCut).ifPresent(this::learnAddresses));
+            }
             startOthers();
         }
     }

@@ -97,8 +97,12 @@ final class PurseCluster implements AutoCloseable {
 
     /** Puts 1 into every purse, and checks that each then has {@code expected}. */
     void putAll(long expected) {
+        putAll(expected, "client");
+    }
+
+    void putAll(long expected, String system) {
         OWNERS.stream()
-                .map(owner -> ClusterSharding.get(client())
+                .map(owner -> ClusterSharding.get(nodes.system(system))
                         .entityRefFor(Purse.KEY, owner)
                         .<Long>ask(replyTo -> new Purse.Put(1, replyTo), TIMEOUT))
                 .toList()

@@ -126,6 +126,27 @@ class SplitBackupTest {
         }
     }
 
+    /** The backup has the addresses of the original, in its log and in the split that is not complete. */
+    @Test
+    void aRestoredCopyDoesNotUseTheOriginalThatIsStillRunning() throws IOException {
+        try (PurseCluster original = new PurseCluster(folder, SETTINGS, List.of("a", "b", "c"));
+                PurseCluster copy = new PurseCluster(folder, SETTINGS, List.of("x"))) {
+            List.of("a", "b", "c").forEach(original::start);
+            original.putAll(1);
+            Files.move(original.snapshotsOf("c"), folder.resolve("unmounted"));
+            original.split(512);
+            waitAtMost(TIMEOUT).alias("the cut").until(() -> isCut(original));
+            backup(original, "during", Optional.empty());
+            original.putAll(2);
+
+            restore(copy, "x", "during");
+            copy.putAll(2, "x");
+
+            original.assertAll(2, "client");
+            copy.assertAll(2, "client");
+        }
+    }
+
     private static boolean isCut(PurseCluster cluster) {
         return cluster.layout()
                 .pending()

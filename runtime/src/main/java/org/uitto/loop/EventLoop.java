@@ -60,6 +60,7 @@ final class EventLoop {
     private final AtomicLong round = new AtomicLong();
 
     private int users;
+    private long leaveCount;
     private volatile Thread loopThread = NO_THREAD;
     private volatile Optional<Selector> knownSelector = Optional.empty();
     private volatile boolean isPollingItself;
@@ -86,15 +87,20 @@ final class EventLoop {
     /** Unregisters a user. After the last one, the thread exits once it has run the tasks submitted so far. */
     synchronized void leave() {
         users--;
-        execute(this::stopIfUnused);
+        long number = ++leaveCount;
+        execute(() -> stopIfUnused(number));
     }
 
-    private synchronized void stopIfUnused() {
-        if (users == 0 && priorityTasks.isEmpty() && Thread.currentThread() == loopThread) {
+    /** Only the task of the last user stops the loop, because that user's other tasks follow those of earlier users. */
+    private synchronized void stopIfUnused(long leaveNumber) {
+        if (users > 0 || leaveNumber != leaveCount) {
+            return;
+        }
+        if (priorityTasks.isEmpty() && Thread.currentThread() == loopThread) {
             loopThread = NO_THREAD;
             step.incrementAndGet(); // The next thread starts outside a task.
-        } else if (users == 0) {
-            execute(this::stopIfUnused);
+        } else {
+            execute(() -> stopIfUnused(leaveNumber));
         }
     }
 

@@ -263,6 +263,21 @@ class EventLoopTest {
     }
 
     @Test
+    void runsTheTasksOfTheLastUserThatFollowTheDepartureOfAnother() throws InterruptedException {
+        CountDownLatch haveLeft = new CountDownLatch(1);
+        CountDownLatch hasRun = new CountDownLatch(1);
+        loop.join();
+        loop.execute(() -> awaitOnLoop(haveLeft));
+        loop.leave();
+        loop.execute(hasRun::countDown);
+        loop.leave();
+        haveLeft.countDown();
+
+        assertTrue(hasRun.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        loop.join();
+    }
+
+    @Test
     void aLoopTaskChangesInterestOpsWithoutAWakeup() throws Exception {
         BlockingQueue<String> indirect = new LinkedBlockingQueue<>();
         SameThreadChannelRegistration registration =

@@ -41,7 +41,7 @@ import org.uitto.testkit.internal.cluster.SimulatedProcess;
 final class NotebookCluster extends SimulatedCluster {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
     static final GroupId GROUP = new GroupId(Notebook.KEY.group());
-    private static final NodeId CLIENT = new NodeId("client");
+    static final NodeId CLIENT = new NodeId("client");
     private static final SimulationConfig CONFIG = SimulationConfig.of(
             ConfigFactory.parseString("uitto.erasure.delay = 300 ms").withFallback(Notebook.REGISTRATIONS));
 
@@ -84,9 +84,18 @@ final class NotebookCluster extends SimulatedCluster {
         return cluster;
     }
 
+    static NotebookCluster stopped(long seed) {
+        return new NotebookCluster(World.ofSeed(seed));
+    }
+
     void restart(NodeId machine) {
+        restart(machine, nodes());
+    }
+
+    /** @param initial the initial members or, for a machine that is not among them, the contact points */
+    void restart(NodeId machine, List<NodeId> initial) {
         world().node(machine).kill();
-        settings().configure(machine, nodes());
+        settings().configure(machine, initial);
         startProcess(machine, process -> {
             var type = new SimulatedEntityType<>(
                     process.raft(),

@@ -135,8 +135,18 @@ public final class EntityTypeRouter {
                 .ifPresent(this::connect);
         if (!next.splits().isEmpty() && !isChecking) {
             isChecking = true;
+            node.schedule(Duration.ZERO, this::followFirstGroup);
             node.schedule(CHECK_INTERVAL, this::check);
         }
+    }
+
+    /** Makes the first group's proxy follow a history. Until then, a check may get the layout of another cluster's type of this name. */
+    private void followFirstGroup() {
+        refresh().whenComplete((confirmed, failure) -> {
+            if (failure != null) {
+                node.schedule(CHECK_INTERVAL, this::followFirstGroup);
+            }
+        });
     }
 
     /** Makes the new group's proxy find the leader and open its session while the parent's proxy drains, which shortens the pause. */

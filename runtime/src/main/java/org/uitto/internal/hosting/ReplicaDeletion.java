@@ -99,7 +99,9 @@ final class ReplicaDeletion {
                     deleteData(),
                     (done, failure) -> new RunTask(failure == null ? this::markDeleted : () -> onFailure(failure)));
         } else {
-            environment.placementLog().info("Node {} has deleted its data of group {}, which it has left", self, order.group());
+            environment
+                    .placementLog()
+                    .info("Node {} has deleted its data of group {}, which it has left", self, order.group());
             restart.run();
         }
     }

@@ -1,13 +1,17 @@
 package org.uitto.laboratory.bank;
 
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityRef;
 import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.internal.run.Run;
@@ -44,7 +48,7 @@ record AccountLoad(ActorSystem<?> client, int accountCount) {
         /** Stops, and waits until all money has arrived. */
         void finish() throws Exception {
             Run.join(generator.stop());
-            Run.join(new Teller(client).arrived());
+            awaitArrival();
         }
     }
 
@@ -77,9 +81,35 @@ record AccountLoad(ActorSystem<?> client, int accountCount) {
         return accountCount * OPENING_BALANCE;
     }
 
+    /** A restored node may replay for longer than the teller waits, so this fails only if the backlog does not shrink. */
+    private void awaitArrival() throws Exception {
+        for (long before = Long.MAX_VALUE; ; ) {
+            try {
+                Run.join(new Teller(client).arrived());
+                return;
+            } catch (ExecutionException e) {
+                long backlog = backlog();
+                if (!(e.getCause() instanceof TimeoutException) || backlog >= before) {
+                    throw new IllegalStateException(backlog + " messages are not delivered", e);
+                }
+                before = backlog;
+            }
+        }
+    }
+
+    /** Returns the number of messages in all outboxes and inboxes. */
+    long backlog() throws Exception {
+        long count = 0;
+        for (EntityGroup group : Run.join(ClusterSharding.get(client).groups(Account.KEY, Run.TIMEOUT))) {
+            var status = Run.join(Raft.get(client).operations().messages().status(group.name(), Run.TIMEOUT));
+            count += status.outboxCount() + status.inboxCount();
+        }
+        return count;
+    }
+
     /** Returns the sum of all balances, once all money has arrived. */
     long total() throws Exception {
-        Run.join(new Teller(client).arrived());
+        awaitArrival();
         return Run.join(Source.range(0, accountCount - 1)
                 .mapAsyncUnordered(IN_FLIGHT, i -> account("a" + i).ask(Account.Look::new, Run.TIMEOUT))
                 .runFold(0L, (sum, state) -> sum + state.balance(), client));

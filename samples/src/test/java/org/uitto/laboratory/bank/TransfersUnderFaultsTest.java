@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.backup.BackupChain;
@@ -57,7 +58,7 @@ class TransfersUnderFaultsTest {
             "uitto.entities { groups = 2, store = " + System.getProperty("uitto-bank.store", "heap") + " }";
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder = Path.of("");
 
     /** The members of the first group, and then the node that is not one. */
@@ -145,7 +146,9 @@ class TransfersUnderFaultsTest {
         ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "restored", settings);
         try {
             ClusterSharding.get(node).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
-            return new AccountLoad(node, ACCOUNTS).total();
+            AccountLoad accounts = new AccountLoad(node, ACCOUNTS);
+            System.out.println(backup.getFileName() + " is restored, with a backlog of " + accounts.backlog());
+            return accounts.total();
         } finally {
             ActorSystems.stop(node);
         }

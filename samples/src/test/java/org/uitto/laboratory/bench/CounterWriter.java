@@ -83,7 +83,8 @@ final class CounterWriter {
                 system.scheduler());
     }
 
-    private long write(int inFlight, Supplier<CompletionStage<?>> request, Duration lasting) throws InterruptedException {
+    private long write(int inFlight, Supplier<CompletionStage<?>> request, Duration lasting)
+            throws InterruptedException {
         CountDownLatch over = new CountDownLatch(inFlight);
         long endNanos = System.nanoTime() + lasting.toNanos();
         for (int i = 0; i < inFlight; i++) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +30,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,7 +48,10 @@ import org.uitto.laboratory.workload.TextEntity;
 @Tag("long")
 @Timeout(600)
 class DiskStoreFaultsTest {
-    private static final int KILLS = Integer.getInteger("uitto.test.kills", 100);
+    /** Each split adds a group and makes the next kill slower, so the kills are spread over several clusters. */
+    private static final int CLUSTERS = 5;
+
+    private static final int KILLS = Integer.getInteger("uitto.test.kills", 100) / CLUSTERS;
     private static final String CHECKPOINTS = "journal-store/checkpoints";
     private static final String WORKING_COPIES = "journal-store/working-copies";
 
@@ -71,9 +77,10 @@ class DiskStoreFaultsTest {
         cluster.close();
     }
 
-    @Test
-    @Timeout(7200)
-    void killsDuringFlushesCheckpointsTransfersAndSplitsLoseNothing() throws Exception {
+    @RepeatedTest(CLUSTERS)
+    @Timeout(1800)
+    void killsDuringFlushesCheckpointsTransfersAndSplitsLoseNothing(RepetitionInfo repetition) throws Exception {
+        random.setSeed(repetition.getCurrentRepetition());
         for (int kill = 0; kill < KILLS; kill++) {
             String node = LocalCluster.NODES.get(random.nextInt(3));
             Phase phase = Phase.values()[kill % Phase.values().length];
@@ -114,9 +121,16 @@ class DiskStoreFaultsTest {
 
     /** Kills the node as soon as it creates a file of that phase, and starts it again. */
     private void killDuring(Phase phase, String node) throws Exception {
-        String folder =
-                phase == Phase.FLUSH ? WORKING_COPIES : phase == Phase.SPLIT ? CHECKPOINTS + "/.forks" : CHECKPOINTS;
-        Set<File> before = Set.copyOf(cluster.files(node, folder));
+        // The first checkpoint of a new group is the copy of its parent's.
+        Supplier<List<File>> files = () -> phase == Phase.SPLIT
+                ? List.of(Objects.requireNonNull(cluster.nodes
+                        .dataOf(node)
+                        .resolve(CHECKPOINTS)
+                        .resolve(node)
+                        .toFile()
+                        .listFiles()))
+                : cluster.files(node, phase == Phase.FLUSH ? WORKING_COPIES : CHECKPOINTS);
+        Set<File> before = Set.copyOf(files.get());
         List<EntityGroup> groups = cluster.groups();
         EntityGroup widest =
                 Collections.max(groups, Comparator.comparing(group -> group.maxSlice() - group.minSlice()));
@@ -129,7 +143,7 @@ class DiskStoreFaultsTest {
         waitAtMost(TIMEOUT)
                 .alias(phase.name())
                 .pollInterval(Duration.ofMillis(1))
-                .until(() -> !before.containsAll(cluster.files(node, folder)));
+                .until(() -> !before.containsAll(files.get()));
         Thread.sleep(random.nextInt(phase == Phase.SPLIT ? 100 : 3));
         cluster.nodes.kill(node);
         cluster.nodes.start(node);

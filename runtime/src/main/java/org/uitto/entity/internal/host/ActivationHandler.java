@@ -312,7 +312,10 @@ final class ActivationHandler<Command> {
                 ? "a stashed command"
                 : command.message() instanceof Step step
                         ? "its own step " + step
-                        : "a " + KeyedCommand.unwrap(command.message()).getClass().getName();
+                        : "a "
+                                + KeyedCommand.unwrap(command.message())
+                                        .getClass()
+                                        .getName();
         activations.logUnhandled(activation, subject, "it was rejected: " + reason);
         if (isTemporary && activation.stopTimer.isCancelled()) {
             activation.stopTimer = activations.after(

@@ -76,10 +76,19 @@ final class LeaderInvariants {
             groupLog.checkLeaderCompleteness(node.node(), leader.term(), now);
         }
         leader.progress().forEach((peer, progress) -> {
-            if (progress.counts()) { // The progress of a rejoining node only tells the leader what to send next.
+            // The progress of a rejoining node only tells the leader what to send next.
+            if (progress.counts() && !isRemoved(peer, leader, now)) {
                 checkMatchIndex(node.node(), leader, peer, progress, now);
             }
         });
+    }
+
+    /** Such a node is in no quorum, and may delete its log before the leader's next heartbeat drops its progress. */
+    private static boolean isRemoved(NodeId peer, Leader leader, LogView now) {
+        return now.configurationIndex() <= leader.commitIndex()
+                && now.configurationAt(Long.MAX_VALUE)
+                        .filter(members -> !members.isMember(peer))
+                        .isPresent();
     }
 
     private void checkMatchIndex(NodeId node, Leader leader, NodeId peer, Progress progress, LogView now) {

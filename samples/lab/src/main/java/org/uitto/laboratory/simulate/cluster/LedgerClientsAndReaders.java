@@ -139,9 +139,18 @@ final class LedgerClientsAndReaders {
     }
 
     /** Checks that the long-running reader gets as far as {@code event}. No other history may be running. */
-    void checkReader(Event event) {
+    void checkReader(Event event, List<NodeId> contacts) {
+        String violation = "An event reader received neither an event nor an error";
+        long probeAtNanos = cluster.world().nowNanos() + EntityCluster.LIMIT.toNanos() / 2;
         cluster.await(
-                "An event reader received neither an event nor an error", () -> reader.hasPassed(event), () -> event);
+                violation,
+                () -> reader.hasPassed(event)
+                        || (reader.isAfterGap() && cluster.world().nowNanos() >= probeAtNanos),
+                () -> event);
+        if (!reader.hasPassed(event)) {
+            checkService(contacts); // Only a later event shows that the reported gap has included this one.
+            cluster.await(violation, () -> reader.hasPassed(event), () -> event);
+        }
     }
 
     /** Checks that {@code groups} together serve {@code process} every event of every acknowledged version. */

@@ -87,6 +87,11 @@ final class LedgerReader {
                 && invariants.chainOf(hashes.lastEntry().getValue()).contains(event.hash());
     }
 
+    /** Returns whether it was told that events are gone, and has read none since. */
+    boolean isAfterGap() {
+        return hashes.isEmpty();
+    }
+
     private void read() {
         events.events(EntityEvent.class, OperatorInvariants.FIRST_GROUP.value(), EventOffset.parse(storedOffset))
                 .runForeach(this::onEvent, system)

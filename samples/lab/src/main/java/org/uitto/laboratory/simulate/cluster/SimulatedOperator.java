@@ -189,7 +189,7 @@ final class SimulatedOperator {
                 () -> members.stream().allMatch(node -> groups.stream().allMatch(group -> takesPart(node, group))),
                 this::statuses);
         Event latest = users.checkService(members);
-        users.checkReader(latest);
+        users.checkReader(latest, members);
         if (hasAllEvents) {
             users.checkAllEventsAreKept(commands.process().process(), groups);
         }

@@ -308,19 +308,18 @@ final class ActivationHandler<Command> {
         if (!(command.message() instanceof Step || command.message() instanceof KeyedCommand)) {
             activation.instance.actor().drop(command.message());
         }
-        String subject = command.message() == Step.UNSTASH
-                ? "a stashed command"
-                : command.message() instanceof Step step
-                        ? "its own step " + step
-                        : "a "
-                                + KeyedCommand.unwrap(command.message())
-                                        .getClass()
-                                        .getName();
-        activations.logUnhandled(activation, subject, "it was rejected: " + reason);
+        activations.logUnhandled(activation, describe(command.message()), "it was rejected: " + reason);
         if (isTemporary && activation.stopTimer.isCancelled()) {
             activation.stopTimer = activations.after(
                     definition.activation.restartBackoff(), () -> activations.next(activation, Step.RESTART));
         }
+    }
+
+    private static String describe(Object message) {
+        if (message instanceof Step step) {
+            return step == Step.UNSTASH ? "a stashed command" : "its own step " + step;
+        }
+        return "a " + KeyedCommand.unwrap(message).getClass().getName();
     }
 
     private Effect<EntityEvent, EntityTable> stop(EntityTable entities, Activation<Command> activation) {

@@ -298,7 +298,7 @@ final class OperatorInvariants {
     }
 
     private void halted(NodeId node, GroupId group, String reason) {
-        world.trace().add(node + " of history " + historyOf(node, group) + " halts in " + group);
+        world.trace().add(node + " of history " + historyOf(node, group) + " halts in " + group + ": " + reason);
         require(historyOf(node, group) != current, "A node of a healthy majority halted", () -> node + ": " + reason);
     }
 }

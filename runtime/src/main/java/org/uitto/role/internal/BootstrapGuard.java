@@ -58,12 +58,17 @@ final class BootstrapGuard {
                 || node.storages().initialVersion() == SenderGroupAndVersion.UNKNOWN_VERSION;
     }
 
-    /** Returns whether {@code envelope} is held back. It is then delivered again when the guard opens. */
+    /** Returns whether {@code envelope} is held back. It is delivered again if the guard opens. */
     boolean delays(PeerEnvelope envelope) {
-        if (!couldBootstrap()) {
-            return false;
-        }
         PeerMessage message = envelope.message();
+        if (!couldBootstrap()) {
+            // A rejoining node's log starts with the initial members, so it would confirm their first start.
+            return existsElsewhere
+                    && message instanceof PeerMessage.Hello
+                    && envelope.senderInfo().group().isEmpty()
+                    && node.setup.configuration().isVoter(message.from())
+                    && !node.storages().record().admitted();
+        }
         if (envelope.senderInfo().group().isPresent()
                 && !node.setup.configuration().isMember(message.from())) {
             onExistingGroup(envelope);

@@ -121,11 +121,17 @@ final class BackupJob {
         throw first.orElseThrow();
     }
 
-    /** Reports groups that have disappeared since the base backup, if all groups were requested. */
+    /**
+     * Reports groups that have disappeared since the base backup, if all groups were requested. An entity type's layout decides which groups it has,
+     * because a restore can undo a split.
+     */
     private void reportMissingGroups(Contents earlier, Collection<GroupId> groups) {
         if (request.actors().isEmpty()) {
             earlier.endings().keySet().stream()
                     .filter(group -> !groups.contains(group))
+                    .filter(group -> SliceOwners.typeOf(group.value())
+                            .filter(type -> groups.contains(new GroupId("entities-" + type)))
+                            .isEmpty())
                     .forEach(group -> failed.put(
                             group.value(), "The base backup contains this group, but no responding node hosts it."));
         }

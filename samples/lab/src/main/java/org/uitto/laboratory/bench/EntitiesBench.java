@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.uitto.NodeStatus;
+import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntitySplitting;
 import org.uitto.laboratory.cluster.LocalCluster;
@@ -25,6 +26,10 @@ import org.uitto.laboratory.internal.run.Latencies;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.laboratory.workload.TextEntity;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
@@ -45,6 +50,7 @@ final class EntitiesBench implements Benchmark {
 
     private static final Duration REPLY_TIMEOUT = EntityWorkload.REPLY_TIMEOUT;
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration COPY_TIMEOUT = Duration.ofHours(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int IN_FLIGHT = 256;
     private static final int FEW_IN_FLIGHT = 16;
@@ -119,9 +125,23 @@ final class EntitiesBench implements Benchmark {
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("store", store.orElseThrow().toString());
+        MembershipChange shrink = MembershipChange.NONE;
+        MembershipChange grow = MembershipChange.NONE;
+        for (String other : cluster.nodes().subList(1, cluster.nodes().size())) {
+            shrink = shrink.removing(new NodeId(other));
+            grow = grow.adding(new NodeId(other), Member.at(cluster.contact(other)));
+        }
+        changeMembers(shrink);
         run.resetClock();
         entities.load(count, run::log);
-        figures.put("load_s", run.seconds());
+        figures.put("load_on_one_node_s", run.seconds());
+        run.log("Copying the entities to the other nodes");
+        run.resetClock();
+        changeMembers(grow);
+        for (String member : cluster.nodes()) {
+            awaitReady(member);
+        }
+        figures.put("copy_to_two_nodes_s", run.seconds());
         figures.put("entities", requireAllEntities());
         run.log("Warming up and measuring, after " + figures);
         interleave(writesAmong(HOT), writesAmong(count), IN_FLIGHT, warmup);
@@ -145,6 +165,21 @@ final class EntitiesBench implements Benchmark {
         figures.put("split_pause_ms", TimeUnit.NANOSECONDS.toMillis(duringSplit.getMaxValue()));
         requireAllEntities();
         return figures;
+    }
+
+    /** Applies {@code change} to each group of the entities. */
+    private void changeMembers(MembershipChange change) throws InterruptedException, ExecutionException {
+        for (String group : groups.subList(1, groups.size())) {
+            MembershipOutcome outcome = Raft.get(run.client())
+                    .operations()
+                    .changeMembers(group, change, COPY_TIMEOUT)
+                    .toCompletableFuture()
+                    .get();
+            if (outcome.result() != MembershipOutcome.Result.DONE) {
+                throw new IllegalStateException(
+                        "Cannot change the members of " + group + ": " + outcome + "\n" + cluster.lastOutput());
+            }
+        }
     }
 
     private Supplier<CompletionStage<Long>> writesAmong(int entityCount) {

@@ -357,6 +357,11 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         return Transition.to(state).sendNow(peer, storages().hello());
     }
 
+    /** Handles the report that a recovery has declared this node's storage lost, although it holds no entry of the group. */
+    public final Transition onStorageDeclaredLost() {
+        return storages().startRejoining(Transition.to(state));
+    }
+
     /** Applies the checks of {@link StorageRules} to {@code transition}. */
     final Transition checkStorage(Transition transition) {
         return storages().check(transition);

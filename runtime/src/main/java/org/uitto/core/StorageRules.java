@@ -73,7 +73,7 @@ record StorageRules(NodeView node, RoleState state) {
      * Changes {@code transition} so that this node rejoins with a new storage id, since the old id stands for data that
      * it no longer has.
      */
-    private Transition startRejoining(Transition transition) {
+    Transition startRejoining(Transition transition) {
         RoleState next = transition.next();
         StorageRecord renamed =
                 recordAfter(transition).withNewStorageId(node.storages().unusedName());

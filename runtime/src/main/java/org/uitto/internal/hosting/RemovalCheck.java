@@ -84,10 +84,11 @@ final class RemovalCheck implements RoleObserver {
         schedule(MIN_DELAY);
     }
 
-    /** The data of a halted replica is left to the operator. */
+    /** The data of a halted member is left to the operator. A recovery also halts former members, which still delete theirs. */
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
-        candidate = null;
+        Candidate own = candidate;
+        candidate = own == null || own.members().isMember(self) ? null : own;
     }
 
     private void schedule(Duration delay) {

@@ -105,6 +105,10 @@ final class ForeignGroupFilter {
         return successor;
     }
 
+    void forgetSuccessor() {
+        successor = Optional.empty();
+    }
+
     /** Records whether {@code peer} must be told that the group has declared its storage lost, which halts it. */
     void recordStorage(NodeId peer, StorageId storage, boolean isLost) {
         if (isLost) {

@@ -105,7 +105,7 @@ final class Peers {
     /** Returns the group that this node, which has no identity yet, follows after {@code envelope}. */
     private Optional<GroupIdentity> follow(PeerEnvelope envelope) {
         Optional<GroupIdentity> sender = envelope.senderInfo().group();
-        boolean isFree = followed.isEmpty() || (log.last().index() == 0 && nowNanos() - followedAtNanos >= expiryNanos);
+        boolean isFree = followed.isEmpty() || (log.last().term() == 0 && nowNanos() - followedAtNanos >= expiryNanos);
         if (sender.isPresent()
                 && ForeignGroupFilter.isLeaderMessage(envelope.message())
                 && (isFree || sender.equals(followed))) {
@@ -210,6 +210,12 @@ final class Peers {
                                 + ". This node's data of this group is unchanged, but can no longer be used. See"
                                 + " \"recover\" in docs/operate/backup.md for how the node can rejoin. Its folder has the data of all its groups:"
                                 + " empty it only if no other group needs it");
+    }
+
+    /** Lifts the fence, because this node continues with a new storage id. */
+    void forgetFencing() {
+        groupFilter.forgetSuccessor();
+        followed = Optional.empty();
     }
 
     private Optional<GroupIdentity> group() {

@@ -209,13 +209,23 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */
     private Behavior<RaftInput> onForeignMessage(PeerEnvelope envelope, ForeignGroupFilter.Origin origin) {
         Optional<String> fencing = node.peers().fencingReason();
-        if (fencing.isPresent()) {
+        if (fencing.isPresent() && hasNoPartInGroup()) {
+            node.peers().forgetFencing();
+            return decide(Rules::onStorageDeclaredLost);
+        } else if (fencing.isPresent()) {
             return node.halt(state, fencing.get(), new IllegalStateException(fencing.get()));
         } else if (origin == ForeignGroupFilter.Origin.UNDECLARED) {
             node.peers().onUndeclared(envelope);
             return decide(rules -> rules.onStranger(envelope.message().from()));
         }
         return node.peers().addForeign(envelope) ? onConflictTick() : this;
+    }
+
+    /** Returns whether this node is no member and has no data, so that a new storage id does all that wiping its disk would. */
+    private boolean hasNoPartInGroup() {
+        return node.view().log().last().term() == 0
+                && node.storages().record().group().isEmpty()
+                && !node.view().configuration().isMember(node.setup.self());
     }
 
     /** Bypasses the rules, so that a conflict does not wake a quiescent group. */

@@ -55,6 +55,34 @@ class FencingTest {
                 replyToB(RECORD.withFenced(List.of(storageOf(B)))));
     }
 
+    /** Starts node a with an empty log, and lets b declare its storage lost. */
+    private static NodeFixture fencedWithoutData(NodeId... voters) {
+        NodeFixture node = new NodeFixture(voters);
+        node.journal.stored(
+                LogStore.persistenceId(GROUP, A, 1),
+                List.of(new LogMutations(List.of(new StorageSaved(StorageRecord.initial(storageOf(A)))))));
+        node.start().recovered().receive(heartbeat(B, 2), GroupIdentity.fencing(storageOf(A)));
+        return node;
+    }
+
+    @Test
+    void aFencedMemberHaltsEvenWithAnEmptyLog() {
+        try (NodeFixture member = fencedWithoutData(A, B, C)) {
+            assertEquals(GroupStatus.Role.HALTED, member.status().role());
+        }
+    }
+
+    @Test
+    void aFencedNonMemberWithoutDataCanJoinTheRecoveredGroup() {
+        try (NodeFixture nonMember = fencedWithoutData(B, C)) {
+            nonMember.receive(heartbeat(B, 3), THEIRS);
+
+            GroupStatus status = nonMember.status();
+            assertEquals(GroupStatus.Role.NEWCOMER, status.role());
+            assertEquals(Optional.of(B), status.leader());
+        }
+    }
+
     @Test
     void anEmptyNodeFollowsTheLeadersOfOneGroupOnly() {
         try (NodeFixture bench = new NodeFixture(A, B, C).start().recovered()) {

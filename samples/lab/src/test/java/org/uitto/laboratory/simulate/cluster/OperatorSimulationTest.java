@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.simulate.cluster.MixedOperations.Step;
 import org.uitto.laboratory.simulate.cluster.SimulatedOperator.Action;
 
@@ -48,6 +50,17 @@ class OperatorSimulationTest {
     void aGrownClusterIsSplitErasedAndRecovered() {
         ClusterSimulation.run(
                 1, operator -> operator.mix(List.of(Step.BALANCE, Step.ERASE, Step.LEARNER, Step.SPLIT, Step.RECOVER)));
+    }
+
+    /**
+     * 400 and 565: a recovery fences off a non-member. 435: an empty initial member gets its first entries while the others ask it to confirm their
+     * first start. 570: an incremental backup follows a restore that has undone a split.
+     */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {400, 435, 565, 570})
+    void rareSequencesKeepTheInvariants(long seed) {
+        ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR);
     }
 
     @Tag("long")

@@ -47,6 +47,9 @@ final class RocksOptions implements AutoCloseable {
                 .setMemtablePrefixBloomSizeRatio(0.005)
                 .setTableFormatConfig(tables())
                 .setTargetFileSizeBase(FILE_BYTES)
+                // A table overlaps at most this much of the next level, which bounds what a purge rewrites around a
+                // key.
+                .setMaxCompactionBytes(2 * FILE_BYTES)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
                 .setMaxFileOpeningThreads(4)

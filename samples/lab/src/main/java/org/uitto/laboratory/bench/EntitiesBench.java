@@ -154,12 +154,18 @@ final class EntitiesBench implements Benchmark {
         figures.put("heap_mib", heapMebibytes());
         String node = cluster.nodes().get(0);
         figures.put("disk_mib", NodeFootprint.diskMebibytes(cluster.dataOf(node)));
-        run.log("Restarting, killing leaders and splitting, after " + figures);
+        run.log("Restarting and killing leaders, after " + figures);
         figures.put("restart_s", restartSeconds(node));
         figures.put("failover_ms", failoverMillis(writesAmong(count)));
+        run.log("Splitting, after " + figures);
         Histogram duringSplit = run(writesAmong(count), IN_FLIGHT, () -> {
             TimeUnit.SECONDS.sleep(1);
-            Run.join(EntitySplitting.of(run.client()).split(TextEntity.KEY, TextEntity.KEY.group(), Run.TIMEOUT));
+            run.resetClock();
+            EntitySplitting.of(run.client())
+                    .split(TextEntity.KEY, TextEntity.KEY.group(), READY_TIMEOUT)
+                    .toCompletableFuture()
+                    .get();
+            figures.put("split_s", run.seconds());
             TimeUnit.SECONDS.sleep(4);
         });
         figures.put("split_pause_ms", TimeUnit.NANOSECONDS.toMillis(duringSplit.getMaxValue()));

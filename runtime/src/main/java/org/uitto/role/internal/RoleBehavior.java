@@ -209,7 +209,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */
     private Behavior<RaftInput> onForeignMessage(PeerEnvelope envelope, ForeignGroupFilter.Origin origin) {
         Optional<String> fencing = node.peers().fencingReason();
-        if (fencing.isPresent() && hasNoPartInGroup()) {
+        if (fencing.isPresent() && hasNoData()) {
             node.peers().forgetFencing();
             return decide(Rules::onStorageDeclaredLost);
         } else if (fencing.isPresent()) {
@@ -221,11 +221,10 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return node.peers().addForeign(envelope) ? onConflictTick() : this;
     }
 
-    /** Returns whether this node is no member and has no data, so that a new storage id does all that wiping its disk would. */
-    private boolean hasNoPartInGroup() {
+    /** Returns whether a new storage id does all that wiping this node's disk would. */
+    private boolean hasNoData() {
         return node.view().log().last().term() == 0
-                && node.storages().record().group().isEmpty()
-                && !node.view().configuration().isMember(node.setup.self());
+                && node.storages().record().group().isEmpty();
     }
 
     /** Bypasses the rules, so that a conflict does not wake a quiescent group. */

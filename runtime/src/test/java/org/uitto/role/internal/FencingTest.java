@@ -55,31 +55,33 @@ class FencingTest {
                 replyToB(RECORD.withFenced(List.of(storageOf(B)))));
     }
 
-    /** Starts node a with an empty log, and lets b declare its storage lost. */
-    private static NodeFixture fencedWithoutData(NodeId... voters) {
-        NodeFixture node = new NodeFixture(voters);
+    /** Starts node a with an empty log and no identity. */
+    private static NodeFixture withoutData() {
+        NodeFixture node = new NodeFixture(A, B, C);
         node.journal.stored(
                 LogStore.persistenceId(GROUP, A, 1),
                 List.of(new LogMutations(List.of(new StorageSaved(StorageRecord.initial(storageOf(A)))))));
-        node.start().recovered().receive(heartbeat(B, 2), GroupIdentity.fencing(storageOf(A)));
-        return node;
+        return node.start().recovered();
     }
 
     @Test
-    void aFencedMemberHaltsEvenWithAnEmptyLog() {
-        try (NodeFixture member = fencedWithoutData(A, B, C)) {
-            assertEquals(GroupStatus.Role.HALTED, member.status().role());
+    void aFencedNodeWithoutDataCanJoinTheRecoveredGroup() {
+        try (NodeFixture node = withoutData()) {
+            node.receive(heartbeat(B, 2), GroupIdentity.fencing(storageOf(A)));
+            node.receive(heartbeat(B, 3), THEIRS);
+
+            GroupStatus status = node.status();
+            assertEquals(GroupStatus.Role.NEWCOMER, status.role());
+            assertEquals(Optional.of(B), status.leader());
         }
     }
 
     @Test
-    void aFencedNonMemberWithoutDataCanJoinTheRecoveredGroup() {
-        try (NodeFixture nonMember = fencedWithoutData(B, C)) {
-            nonMember.receive(heartbeat(B, 3), THEIRS);
+    void aFencedNodeWithDataHalts() {
+        try (NodeFixture node = new NodeFixture(A, B, C).withStored().start().recovered()) {
+            node.receive(heartbeat(B, 2), GroupIdentity.fencing(storageOf(A)));
 
-            GroupStatus status = nonMember.status();
-            assertEquals(GroupStatus.Role.NEWCOMER, status.role());
-            assertEquals(Optional.of(B), status.leader());
+            assertEquals(GroupStatus.Role.HALTED, node.status().role());
         }
     }
 

@@ -53,12 +53,12 @@ class OperatorSimulationTest {
     }
 
     /**
-     * 400 and 565: a recovery fences off a non-member. 435: an empty initial member gets its first entries while the others ask it to confirm their
+     * 400, 565 and 652: a recovery fences off a non-member. 435: an empty initial member gets its first entries while the others ask it to confirm their
      * first start. 570: an incremental backup follows a restore that has undone a split.
      */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(longs = {400, 435, 565, 570})
+    @ValueSource(longs = {400, 435, 565, 570, 652})
     void rareSequencesKeepTheInvariants(long seed) {
         ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR);
     }

@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupSummary.Contents;
@@ -121,19 +122,26 @@ final class BackupJob {
         throw first.orElseThrow();
     }
 
-    /**
-     * Reports groups that have disappeared since the base backup, if all groups were requested. An entity type's layout decides which groups it has,
-     * because a restore can undo a split.
-     */
+    /** Reports groups that have disappeared since the base backup, if all groups were requested. */
     private void reportMissingGroups(Contents earlier, Collection<GroupId> groups) {
         if (request.actors().isEmpty()) {
             earlier.endings().keySet().stream()
-                    .filter(group -> !groups.contains(group))
-                    .filter(group -> SliceOwners.typeOf(group.value())
-                            .filter(type -> groups.contains(new GroupId("entities-" + type)))
-                            .isEmpty())
+                    .filter(group -> !groups.contains(group) && !ownsNoSlices(group, groups))
                     .forEach(group -> failed.put(
                             group.value(), "The base backup contains this group, but no responding node hosts it."));
+        }
+    }
+
+    /** Returns whether the layout of its entity type confirms that {@code group} is not needed, as after a restore that has undone a split. */
+    private boolean ownsNoSlices(GroupId group, Collection<GroupId> hosted) {
+        try {
+            return SliceOwners.typeOf(group.value())
+                    .filter(type -> hosted.contains(new GroupId("entities-" + type)))
+                    .map(type -> platform.join(backupCluster.layoutOf(type)))
+                    .filter(layout -> layout.withoutSlices().contains(group.value()))
+                    .isPresent();
+        } catch (CompletionException layoutUnavailable) {
+            return false;
         }
     }
 

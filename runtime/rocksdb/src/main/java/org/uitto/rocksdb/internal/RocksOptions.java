@@ -47,8 +47,7 @@ final class RocksOptions implements AutoCloseable {
                 .setMemtablePrefixBloomSizeRatio(0.005)
                 .setTableFormatConfig(tables())
                 .setTargetFileSizeBase(FILE_BYTES)
-                // A table overlaps at most this much of the next level, which bounds what a purge rewrites around a
-                // key.
+                // Limits a table's overlap with the next level, and so what a purge rewrites.
                 .setMaxCompactionBytes(2 * FILE_BYTES)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))

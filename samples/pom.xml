@@ -197,25 +197,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>node-archive</id>
-            <phase>${nodes.archive-phase}</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <classpathScope>test</classpathScope>
-              <executable>${java.home}/bin/java</executable>
-              <commandlineArgs>-XX:TieredStopAtLevel=1 -cp %classpath org.uitto.samples.docs.NodeArchive</commandlineArgs>
-              <timeout>600000</timeout>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
@@ -297,6 +278,26 @@
                   </manifestEntries>
                 </transformer>
               </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Must follow the shade plugin: the profile demo runs its jar in the same phase. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>node-archive</id>
+            <phase>${nodes.archive-phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <classpathScope>test</classpathScope>
+              <executable>${java.home}/bin/java</executable>
+              <commandlineArgs>-XX:TieredStopAtLevel=1 -cp %classpath org.uitto.samples.docs.NodeArchive</commandlineArgs>
+              <timeout>600000</timeout>
             </configuration>
           </execution>
         </executions>

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ClassFields;
@@ -37,8 +38,17 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 @SuppressWarnings("ReferenceEquality") // A state that needs no copy is the identical object.
 public final class DefensiveCopyBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
         implements LineageAware {
-    /** The declarations of a behavior class. */
-    private record Declarations(DeclaredType event, DeclaredType state, boolean hasTimers, boolean hasSignalHandler) {}
+    /**
+     * What is known about a behavior class.
+     *
+     * @param changedConstant the constant empty state that a handler has tried to change, in any group of this process
+     */
+    private record Declarations(
+            DeclaredType event,
+            DeclaredType state,
+            boolean hasTimers,
+            boolean hasSignalHandler,
+            AtomicReference<Object> changedConstant) {}
 
     private static final ClassValue<Declarations> DECLARATIONS = new ClassValue<>() {
         @Override
@@ -51,7 +61,12 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
                 hasSignalHandler |= declares(type, "signalHandler", SignalHandler.class);
                 bindArguments(type, arguments);
             }
-            return new Declarations(argument(arguments, 1), argument(arguments, 2), hasTimers, hasSignalHandler);
+            return new Declarations(
+                    argument(arguments, 1),
+                    argument(arguments, 2),
+                    hasTimers,
+                    hasSignalHandler,
+                    new AtomicReference<>());
         }
 
         private boolean declares(Class<?> type, String name, Class<?> returned) {
@@ -164,7 +179,10 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
     private Effect<Event, State> handle(CommandHandler<Command, Event, State> handler, State state, Command command) {
         if (isConstant(state)) {
             Optional<Effect<Event, State>> effect = ChangeDetector.unlessChanged(
-                    state, declared.state, () -> HeldReplies.handle(handler, state, command, sendsImmediately));
+                    state,
+                    declared.state,
+                    declared.changedConstant,
+                    () -> HeldReplies.handle(handler, state, command, sendsImmediately));
             if (effect.isPresent()) {
                 return withGuardedSteps(effect.get(), () -> {});
             }
@@ -327,9 +345,12 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
         return isConstant(state) ? state : forCall(state, null);
     }
 
-    /** Handlers may recognize a constant empty state with {@code ==}, which a copy would defeat. */
+    /** Handlers may recognize a constant empty state with {@code ==}, which a copy would defeat. Those that change it get copies. */
     private boolean isConstant(State state) {
-        if (state == null || state != empty || declared.state.isImmutable()) {
+        if (state == null
+                || state != empty
+                || declared.state.isImmutable()
+                || state == declared.changedConstant.get()) {
             return false;
         }
         empty = Inside.emptyState(behavior) == state ? state : null;
@@ -355,6 +376,7 @@ public final class DefensiveCopyBehavior<Command, Event, State> extends Replicat
             Optional<State> after = ChangeDetector.unlessChanged(
                     state,
                     declared.state,
+                    declared.changedConstant,
                     () -> ownEventHandler.apply(state, guard.copyOfEvent(event, declared.event)));
             if (after.isPresent()) {
                 return after.get();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,21 +53,26 @@ public final class ChangeDetector {
 
     /**
      * Calls code that uses {@code shared} itself instead of a copy, and reverts any change that it makes. Other threads may do the same
-     * with this object.
+     * with this object. After one change, no code gets it again, so that they can copy and serialize it without a lock.
      *
-     * @return the result; empty if it is null, if the code has changed the object, or if a change could not be reverted
+     * @param changed receives the object once it has been changed
+     * @return the result; empty if it is null, if this or earlier code has changed the object, or if a change could not be reverted
      */
-    public static <T> Optional<T> unlessChanged(Object shared, DeclaredType declared, Supplier<T> code) {
+    public static <T> Optional<T> unlessChanged(
+            Object shared, DeclaredType declared, AtomicReference<Object> changed, Supplier<T> code) {
         synchronized (shared) {
+            if (changed.get() == shared) {
+                return Optional.empty();
+            }
             ChangeDetector detector = new ChangeDetector(shared, declared);
             if (!detector.recorded.isEmpty()) {
-                return detector.callAndRevert(code);
+                return detector.callAndRevert(code, () -> changed.set(shared));
             }
         }
         return Optional.ofNullable(code.get());
     }
 
-    private <T> Optional<T> callAndRevert(Supplier<T> code) {
+    private <T> Optional<T> callAndRevert(Supplier<T> code, Runnable onReverted) {
         if (!recorded.stream().allMatch(each -> each.layout.canRestore(each.value))) {
             return Optional.empty();
         }
@@ -74,9 +80,12 @@ public final class ChangeDetector {
             T result = code.get();
             return firstChange().isEmpty() ? Optional.ofNullable(result) : Optional.empty();
         } finally {
-            recorded.stream()
-                    .filter(each -> firstChangedPart(each) >= 0)
-                    .forEach(each -> each.layout.restore(each.value, each.contents));
+            if (firstChange().isPresent()) {
+                recorded.stream()
+                        .filter(each -> firstChangedPart(each) >= 0)
+                        .forEach(each -> each.layout.restore(each.value, each.contents));
+                onReverted.run();
+            }
         }
     }
 

@@ -24,10 +24,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -374,6 +377,29 @@ class DefensiveCopyBehaviorTest {
 
         kind.assertUnchanged(constant);
         assertTrue(ValueDiff.firstDifference(constant, after).isPresent());
+    }
+
+    @Test
+    void groupsThatShareAConstantEmptyStateNeverSeeEachOthersChanges() {
+        List<String> constant = new ArrayList<>();
+        AtomicInteger callsWithConstant = new AtomicInteger();
+        Change<List<String>> add = state -> {
+            state.add("item");
+            callsWithConstant.addAndGet(state == constant ? 1 : 0);
+        };
+        Supplier<Set<List<String>>> group = () -> {
+            Subject<List<String>> subject = new Subject<>();
+            return Stream.generate(() -> subject.apply(subject.beginWith(constant), add))
+                    .limit(20_000)
+                    .collect(Collectors.toSet());
+        };
+
+        CompletableFuture<Set<List<String>>> other =
+                CompletableFuture.supplyAsync(group, KIT.system().executionContext());
+
+        assertEquals(Set.of(List.of("item")), group.get());
+        assertEquals(Set.of(List.of("item")), other.join());
+        assertEquals(1, callsWithConstant.get());
     }
 
     @Test

@@ -136,7 +136,7 @@ final class BackupJob {
     private boolean ownsNoSlices(GroupId group, Collection<GroupId> hosted) {
         try {
             return SliceOwners.typeOf(group.value())
-                    .filter(type -> hosted.contains(new GroupId("entities-" + type)))
+                    .filter(type -> hosted.contains(new GroupId(SliceOwners.firstGroupOf(type))))
                     .map(type -> platform.join(backupCluster.layoutOf(type)))
                     .filter(layout -> layout.withoutSlices().contains(group.value()))
                     .isPresent();
@@ -172,7 +172,7 @@ final class BackupJob {
         }
         for (GroupId group : List.copyOf(all)) {
             String type = SliceOwners.typeOf(group.value()).orElse("");
-            if (!type.isEmpty() && !layouts.containsKey(type) && !failed.containsKey("entities-" + type)) {
+            if (!type.isEmpty() && !layouts.containsKey(type) && !failed.containsKey(SliceOwners.firstGroupOf(type))) {
                 Layout layout = new EntityTypeCopier(platform, type, () -> backupCluster.layoutOf(type)).stableLayout();
                 layouts.put(type, layout);
                 layout.groups().forEach(name -> all.add(new GroupId(name)));

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.uitto.backup.EntityLayoutReader.Layout;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.platform.Platform;
 
@@ -97,7 +98,7 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
     /** Copies all groups but the first, which is unavailable. No split can advance without it. */
     private Map<String, String> copyWithoutLayout(List<String> names, GroupCopier copier, CompletionException failure)
             throws IOException {
-        String first = "entities-" + type;
+        String first = SliceOwners.firstGroupOf(type);
         Map<String, String> failed =
                 copyEach(names.stream().filter(name -> !name.equals(first)).toList(), Layout.UNSPLIT, copier);
         failed.put(

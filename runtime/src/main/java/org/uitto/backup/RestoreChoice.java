@@ -43,7 +43,7 @@ public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skippe
     void requireFirstGroups(BackupSummary backup) throws UnusableBackupException {
         for (GroupBackup group : backup.groups()) {
             Optional<String> first = SliceOwners.typeOf(group.name())
-                    .map(type -> "entities-" + type)
+                    .map(SliceOwners::firstGroupOf)
                     .filter(backup.missing()::contains);
             if (first.isPresent() && !allowsMissingFirstGroup) {
                 throw new UnusableBackupException(

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import java.util.regex.Pattern;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.replicated.EntityType;
 
 /**
@@ -44,7 +45,7 @@ public record EntityTypeKey<Command>(String name) implements EntityType<Command>
      */
     @Override
     public String group() {
-        return "entities-" + name;
+        return SliceOwners.firstGroupOf(name);
     }
 
     /**

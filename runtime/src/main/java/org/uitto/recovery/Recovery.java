@@ -155,7 +155,7 @@ public final class Recovery {
      * @return the problems that remain, as from {@link #checkSlices}
      */
     public CompletionStage<List<String>> reconcile(Collection<String> actors) {
-        return forEachType(actors, type -> access.contactsOf(new GroupId("entities-" + type)), owners -> {
+        return forEachType(actors, type -> access.contactsOf(new GroupId(SliceOwners.firstGroupOf(type))), owners -> {
             owners.reconcile();
             return owners.problems();
         });

@@ -14,6 +14,11 @@ public interface SliceOwners {
         return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
+    /** Returns the name of the group that stores the layout of an entity type. */
+    static String firstGroupOf(String type) {
+        return "entities-" + type;
+    }
+
     /** Returns the slices of the groups that were created after {@code group}. It owns none of them, whatever its log contains. */
     BitSet ownedAfter(String group);
 

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntitySplitting;
@@ -128,7 +129,7 @@ public final class SplitCommand extends ClusterCommand {
     private EntityTypeKey<?> typeIn(ClusterView view) {
         Matcher group = ENTITY_GROUP.matcher(named.value());
         String type = group.matches() && view.groups().contains(named) ? group.group(1) : named.value();
-        if (view.groups().stream().anyMatch(known -> known.value().equals("entities-" + type))) {
+        if (view.groups().stream().anyMatch(known -> known.value().equals(SliceOwners.firstGroupOf(type)))) {
             return new EntityTypeKey<>(type);
         }
         GroupId missing = group.matches() || view.groups().contains(named)

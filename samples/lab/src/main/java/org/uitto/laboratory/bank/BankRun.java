@@ -42,12 +42,6 @@ final class BankRun implements Preset {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
 
-    /**
-     * The nodes share one machine and run only briefly, so the optimizing compiler of a new node would only slow down
-     * the others.
-     */
-    private static final List<String> JAVA_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-
     final WebAddress page = new WebAddress("127.0.0.1", LoopbackPorts.one());
     private final Plan plan;
     private final BankResults results;
@@ -68,7 +62,7 @@ final class BankRun implements Preset {
     static LocalCluster newCluster(Plan plan) {
         return LocalCluster.create(
                 SampleActor.ACCOUNTS,
-                new LocalCluster.Options("uitto.entities.groups = " + GROUPS, JAVA_OPTIONS)
+                new LocalCluster.Options("uitto.entities.groups = " + GROUPS, LocalCluster.Options.QUICK_START)
                         .withJoining(plan.moves() ? JOINING : List.of()));
     }
 

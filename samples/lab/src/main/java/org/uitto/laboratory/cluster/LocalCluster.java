@@ -58,6 +58,9 @@ public final class LocalCluster implements AutoCloseable {
         /** The default options. */
         public static final Options NONE = new Options("", List.of());
 
+        /** JVM options for a short run with restarts. The optimizing compiler of one node would take the processor from the others. */
+        public static final List<String> QUICK_START = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
         public Options {
             javaOptions = List.copyOf(javaOptions);
             joining = List.copyOf(joining);

@@ -28,7 +28,8 @@ final class DemoPages {
     static LocalCluster newCluster(WebAddress own) {
         String settings = InducedFaults.SETTINGS + "uitto-web.origins = [\"" + own + "\"]\n";
         return LocalCluster.create(
-                List.of(SampleActor.COUNTER, SampleActor.CHAT), new LocalCluster.Options(settings, List.of()));
+                List.of(SampleActor.COUNTER, SampleActor.CHAT),
+                new LocalCluster.Options(settings, LocalCluster.Options.QUICK_START));
     }
 
     /** Serves the page at {@code own} until {@code system} terminates. */

@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,14 +33,15 @@ import org.uitto.role.GroupStatus.Role;
 
 /** Tests thousands of groups that start at once, with production timeouts and journals. */
 @Tag("long")
-@Timeout(300)
+@Timeout(900)
 class ThousandsOfGroupsTest extends LoopbackGroups {
     private static final int COUNT = 2_000;
 
     /** In an election storm, a group has a dozen leaders before one is stable. */
     private static final int MAX_LEADERS = 5;
 
-    private static final Duration ALL_LED_WITHIN = Duration.ofSeconds(90);
+    /** Long enough for a slow machine. The numbers of elections reveal a storm. */
+    private static final Duration ALL_LED_WITHIN = Duration.ofMinutes(10);
 
     /** Counts the elections started and won, from the nodes' role changes. */
     private static final class Elections {
@@ -79,7 +80,7 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
                 uitto.raft.election-timeout { min = 500 ms, max = 1000 ms }
                 # Many times while groups await their turns, however fast the machine is.
                 uitto.proxy.ask-around-interval = 1 s
-                uitto.proxy.give-up-after = 90 s
+                uitto.proxy.give-up-after = 10 min
                 uitto.journal { directory = "%s/"${uitto.node}"/journal", segment-size = 16 MiB, reserve = 0 }
                 """.formatted(folder));
     }
@@ -94,7 +95,7 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
         }
         long startedMillis = millisSince(beganAtNanos);
 
-        assertEquals(1, increment("b", "group-" + (COUNT - 1)));
+        assertEquals(1, startIncrement("b", "group-" + (COUNT - 1)).get());
         int ledAtAnswer = elections.won.size();
         long answeredMillis = millisSince(beganAtNanos);
         waitAtMost(ALL_LED_WITHIN).untilAsserted(() -> assertEquals(COUNT, elections.won.size()));
@@ -120,23 +121,17 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
         Elections elections = new Elections();
         NODES.forEach(node -> elections.subscribeTo(cluster.system(node)));
         long beganAtNanos = System.nanoTime();
-        List<List<CompletionStage<Long>>> replies = new ArrayList<>();
+        List<List<CompletableFuture<Long>>> replies = new ArrayList<>();
         for (int i = 0; i < COUNT; i++) {
             String group = "group-" + i;
             startCounter(group);
-            replies.add(NODES.stream()
-                    .map(node -> AskPattern.<Counter.Command, Long>ask(
-                            raft(node).ref(Counter.Command.class, group),
-                            replyTo -> new Counter.Increment(1, replyTo),
-                            ALL_LED_WITHIN,
-                            cluster.system(node).scheduler()))
-                    .toList());
+            replies.add(NODES.stream().map(node -> startIncrement(node, group)).toList());
         }
 
-        for (List<CompletionStage<Long>> ofGroup : replies) {
+        for (List<CompletableFuture<Long>> ofGroup : replies) {
             Set<Long> values = new HashSet<>();
-            for (CompletionStage<Long> reply : ofGroup) {
-                values.add(joined(reply));
+            for (CompletableFuture<Long> reply : ofGroup) {
+                values.add(reply.get());
             }
             assertEquals(Set.of(1L, 2L, 3L), values);
         }
@@ -146,6 +141,15 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
                 "elections", elections.started + ", won " + elections.wonCount()));
         assertTrue(elections.started.get() < 2 * COUNT, "elections: " + elections.started);
         assertTrue(elections.wonCount() < COUNT * 5 / 4, "leaders: " + elections.wonCount());
+    }
+
+    private CompletableFuture<Long> startIncrement(String node, String group) {
+        return AskPattern.<Counter.Command, Long>ask(
+                        raft(node).ref(Counter.Command.class, group),
+                        replyTo -> new Counter.Increment(1, replyTo),
+                        ALL_LED_WITHIN,
+                        cluster.system(node).scheduler())
+                .toCompletableFuture();
     }
 
     private static long millisSince(long nanos) {

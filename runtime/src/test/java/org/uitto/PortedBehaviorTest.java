@@ -23,6 +23,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -323,6 +324,7 @@ class PortedBehaviorTest {
         assertTrue(failure.what().contains("PortedBehaviorTest$Unregistered"), failure.what());
     }
 
+    @Tag("thorough")
     @Test
     void theTestKitNamesTheEntityClassAndChecksMutableEntities() {
         var kit = ReplicatedTestKit.in(

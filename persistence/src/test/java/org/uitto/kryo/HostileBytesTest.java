@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +99,7 @@ final class HostileBytesTest extends CodecTest {
         assertRefused(50, nested);
     }
 
+    @Tag("thorough")
     @Test
     void survivesRandomCorruption() throws Exception {
         List<Object> values = new ArrayList<>(GoldenValues.all().values());

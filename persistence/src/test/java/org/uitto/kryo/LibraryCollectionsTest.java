@@ -50,6 +50,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,6 +155,7 @@ final class LibraryCollectionsTest {
         REGISTERED.terminate();
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3, 40, 3_000})
     void everyCollectionIsReadBackAtAnyLengthWithOrWithoutARegistration(int length) throws Exception {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -95,6 +96,7 @@ final class SnapshotCrashTest {
         return folder.trace();
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void nothingSavedIsLostInACrashAtAnyStep(SimulatedFolder.Survivors leaves) throws IOException {

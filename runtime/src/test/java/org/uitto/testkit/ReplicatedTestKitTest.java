@@ -149,6 +149,7 @@ class ReplicatedTestKitTest {
         assertReports(failure, "is not linearizable: no order of the commands");
     }
 
+    @Tag("thorough")
     @Test
     void seesThatAFieldIsNotReplicated() {
         TestKitFailure failure = assertThrows(

@@ -35,6 +35,7 @@ final class CorruptionTest {
         assertTrue(FileNames.segmentNumbers(disk.list()).size() >= 4, "several segments: " + disk.list());
     }
 
+    @Tag("thorough")
     @Test
     void everyFlippedBitIsDetectedOrHarmless() throws IOException {
         flipEveryByte(0x01);

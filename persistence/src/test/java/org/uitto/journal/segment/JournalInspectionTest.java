@@ -54,6 +54,7 @@ final class JournalInspectionTest {
                 report.eventCount() > 20 && report.segmentCount() >= 3 && report.readBytes() > 1000, () -> "" + report);
     }
 
+    @Tag("thorough")
     @Test
     void reportsCorruptionAtEveryFifthOffset() throws IOException {
         reportFlippedBytes(5);

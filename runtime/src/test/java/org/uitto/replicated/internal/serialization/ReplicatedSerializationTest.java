@@ -19,6 +19,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -379,6 +380,7 @@ class ReplicatedSerializationTest {
         check.truncations(message);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @MethodSource("messages")
     void corruptBytesYieldAnErrorOrAMessage(Object message, int id, String hex) throws KryoSerializationException {

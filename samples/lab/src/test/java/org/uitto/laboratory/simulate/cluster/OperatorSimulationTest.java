@@ -69,6 +69,7 @@ class OperatorSimulationTest {
         assertEquals(allActions(), run(1, 100));
     }
 
+    @Tag("thorough")
     @Test
     void aSeedRunsTheSameEachTime() {
         for (long seed = 1; seed <= 3; seed++) {

@@ -68,9 +68,8 @@ class TransfersUnderFaultsTest {
     void theTotalIsExactAtTheEndAndInEveryBackup() throws Exception {
         List<Path> backups = new ArrayList<>();
         long expected;
-        LocalCluster.Options options = new LocalCluster.Options(
-                        SETTINGS, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
-                .withJoining(List.of("d"));
+        LocalCluster.Options options =
+                new LocalCluster.Options(SETTINGS, LocalCluster.Options.QUICK_START).withJoining(List.of("d"));
         Consumer<String> out = System.out::println;
         try (Run run = new Run(LocalCluster.create(SampleActor.ACCOUNTS, options), out)) {
             run.cluster().startAll();

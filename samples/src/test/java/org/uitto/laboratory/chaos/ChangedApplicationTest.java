@@ -49,8 +49,7 @@ class ChangedApplicationTest {
     @Test
     void survivesARollingUpdateWithChangedSchemas(@TempDir Path next) throws Exception {
         String nextVersion = compiledInto(next) + File.pathSeparator + LocalCluster.OWN_CLASS_PATH;
-        LocalCluster.Options options =
-                new LocalCluster.Options("", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        LocalCluster.Options options = new LocalCluster.Options("", LocalCluster.Options.QUICK_START_SMALL_HEAP);
         try (LocalCluster nodes = LocalCluster.create(MixedCluster.ACTORS, options)) {
             nodes.startAll();
             try (MixedCluster cluster = new MixedCluster(nodes)) {

@@ -94,8 +94,7 @@ class MixedVersionsTest {
 
     /** Runs {@code scenario} on a cluster under load whose nodes all start from {@code jar}. */
     private void run(String jar, Scenario scenario) throws Exception {
-        LocalCluster.Options options =
-                new LocalCluster.Options(SETTINGS, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        LocalCluster.Options options = new LocalCluster.Options(SETTINGS, LocalCluster.Options.QUICK_START_SMALL_HEAP);
         try (LocalCluster nodes = LocalCluster.create(MixedCluster.ACTORS, options)) {
             nodes.nodes().forEach(node -> nodes.runFrom(node, jar));
             nodes.startAll();

@@ -76,17 +76,20 @@ public final class ChangeDetector {
         if (!recorded.stream().allMatch(each -> each.layout.canRestore(each.value))) {
             return Optional.empty();
         }
+        T result;
+        boolean isChanged;
         try {
-            T result = code.get();
-            return firstChange().isEmpty() ? Optional.ofNullable(result) : Optional.empty();
+            result = code.get();
         } finally {
-            if (firstChange().isPresent()) {
+            isChanged = firstChange().isPresent();
+            if (isChanged) {
                 recorded.stream()
                         .filter(each -> firstChangedPart(each) >= 0)
                         .forEach(each -> each.layout.restore(each.value, each.contents));
                 onReverted.run();
             }
         }
+        return isChanged ? Optional.empty() : Optional.ofNullable(result);
     }
 
     private void visit(Pending next, Deque<Pending> pending) {

@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
@@ -34,7 +32,6 @@ import picocli.CommandLine.Parameters;
         description =
                 "Splits a GROUP of entities in the middle, or a GROUP or an entity TYPE as the options specify, without downtime. This cannot be undone. Without --yes it only prints the plan. With only a TYPE, it lists the type's groups.")
 public final class SplitCommand extends ClusterCommand {
-    private static final Pattern ENTITY_GROUP = Pattern.compile("entities[0-9]*-(.{1,80})");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Parameters(
@@ -127,12 +124,12 @@ public final class SplitCommand extends ClusterCommand {
 
     /** Returns the entity type that is named, or that the named group belongs to. */
     private EntityTypeKey<?> typeIn(ClusterView view) {
-        Matcher group = ENTITY_GROUP.matcher(named.value());
-        String type = group.matches() && view.groups().contains(named) ? group.group(1) : named.value();
+        Optional<String> ofGroup = SliceOwners.typeOf(named.value());
+        String type = view.groups().contains(named) ? ofGroup.orElse(named.value()) : named.value();
         if (view.groups().stream().anyMatch(known -> known.value().equals(SliceOwners.firstGroupOf(type)))) {
             return new EntityTypeKey<>(type);
         }
-        GroupId missing = group.matches() || view.groups().contains(named)
+        GroupId missing = ofGroup.isPresent() || view.groups().contains(named)
                 ? named
                 : new GroupId(new EntityTypeKey<>(type).group());
         throw new IllegalArgumentException(view.notFoundMessage(missing)

@@ -59,7 +59,6 @@ final class ChaosRun implements Preset {
             """;
 
     private static final String FOR_REDIS = "include required(classpath(\"redis-node.conf\"))\n";
-    private static final List<String> JAVA_OPTIONS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
 
     /** Writes the output files of a run. */
@@ -109,7 +108,7 @@ final class ChaosRun implements Preset {
                 NODES.subList(0, plan.nodeCount()),
                 EnumSet.copyOf(plan.nemeses()),
                 plan.actors(),
-                new LocalCluster.Options(settings, JAVA_OPTIONS),
+                new LocalCluster.Options(settings, LocalCluster.Options.QUICK_START_SMALL_HEAP),
                 () -> Optional.ofNullable(operator.get()));
         Map<Nemesis, String> skipped = new EnumMap<>(Nemesis.class);
         plan.nemeses().forEach(nemesis -> testbed.missing(nemesis).ifPresent(reason -> skipped.put(nemesis, reason)));

@@ -61,6 +61,10 @@ public final class LocalCluster implements AutoCloseable {
         /** JVM options for a short run with restarts. The optimizing compiler of one node would take the processor from the others. */
         public static final List<String> QUICK_START = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
+        /** {@link #QUICK_START} with a small heap, for a run with many processes. */
+        public static final List<String> QUICK_START_SMALL_HEAP =
+                Stream.concat(QUICK_START.stream(), Stream.of("-Xmx256m")).toList();
+
         public Options {
             javaOptions = List.copyOf(javaOptions);
             joining = List.copyOf(joining);

@@ -35,14 +35,13 @@ final class QueueRun implements Preset {
 
     static LocalCluster newCluster() {
         return LocalCluster.create(
-                SampleActor.REDIS,
-                new LocalCluster.Options("""
+                SampleActor.REDIS, new LocalCluster.Options("""
                     include required(classpath("redis-node.conf"))
                     uitto.snapshot { after-log-bytes = 1 MiB, retained-log-bytes = 256 KiB }
                     # Without pages a node starts with much less work.
                     uitto-web.addresses = null
                     uitto-web.addresses {}
-                    """, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")));
+                    """, LocalCluster.Options.QUICK_START_SMALL_HEAP));
     }
 
     @Override

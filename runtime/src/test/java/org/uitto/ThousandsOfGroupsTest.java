@@ -80,7 +80,7 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
                 uitto.raft.election-timeout { min = 500 ms, max = 1000 ms }
                 # Many times while groups await their turns, however fast the machine is.
                 uitto.proxy.ask-around-interval = 1 s
-                uitto.proxy.give-up-after = 10 min
+                uitto.proxy.give-up-after = 10 minutes
                 uitto.journal { directory = "%s/"${uitto.node}"/journal", segment-size = 16 MiB, reserve = 0 }
                 """.formatted(folder));
     }

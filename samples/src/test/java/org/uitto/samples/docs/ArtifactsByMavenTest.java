@@ -56,6 +56,9 @@ class ArtifactsByMavenTest {
                     Config config = ConfigFactory.parseString(
                                     "uitto.kryo.registrations { \\"Check$One\\" = 1110, \\"Check$Two\\" = 1210 }")
                             .withFallback(ConfigFactory.load());
+                    // The operator's commands run in this JVM too, and need a port of their own.
+                    System.clearProperty("pekko.remote.artery.canonical.port");
+                    ConfigFactory.invalidateCaches();
                     String limit = "pekko.http.server.parsing.max-content-length";
                     if (config.hasPath(limit) && config.getBytes(limit) < 1 << 20) {
                         throw new AssertionError(config.getValue(limit).origin() + " limits the application's requests");

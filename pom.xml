@@ -87,6 +87,7 @@
     <tests.at-once>3</tests.at-once>
     <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
     <tests.jit-level>1</tests.jit-level>
+    <warnings.fail>true</warnings.fail>
     <!-- A JVM option that names the Logback configuration, for modules whose tests have none. -->
     <tests.logging/>
     <!-- After which a test without a @Timeout of its own counts as hanging. -->
@@ -339,10 +340,10 @@
         <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
+          <failOnWarning>${warnings.fail}</failOnWarning>
           <parameters>true</parameters>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-options</arg>
-            <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -391,7 +392,7 @@
         <configuration>
           <doclint>all,-missing</doclint>
           <quiet>true</quiet>
-          <failOnWarnings>true</failOnWarnings>
+          <failOnWarnings>${warnings.fail}</failOnWarnings>
           <!-- As in .mvn/jvm.config: its process is short-lived. -->
           <additionalJOptions>
             <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
@@ -435,6 +436,16 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Each JDK adds warnings that a build on JDK 17 cannot see. They must not stop a user's build. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[18,)</jdk>
+      </activation>
+      <properties>
+        <warnings.fail>false</warnings.fail>
+      </properties>
+    </profile>
     <profile>
       <!-- mvn clean test-compile -Plint: Error Prone and NullAway, on tests too. They make compilation several times slower. -->
       <id>lint</id>

@@ -31,7 +31,7 @@ import org.uitto.testkit.internal.invariants.RaftInvariants;
 import org.uitto.testkit.internal.support.InjectedBug;
 
 /** A simulated cluster whose nodes host an application's entity types, and one client. */
-public class EntityTypesCluster extends SimulatedCluster {
+public final class EntityTypesCluster extends SimulatedCluster {
     private static final NodeId CLIENT = new NodeId("client");
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 

@@ -22,6 +22,9 @@ final class HostileBytesTest extends CodecTest {
     /** For the exception with its stack trace and message, and for what one context needs at most the first time. */
     private static final long ALLOCATION_BASE_BYTES = 256 * 1024;
 
+    /** For the classes that the JDK loads and generates when code first runs, which depends on its version. */
+    private static final long LINKING_BYTES = Runtime.version().feature() > 17 ? 256 * 1024 : 0;
+
     /** One byte can encode an object: an empty ArrayDeque takes 2 bytes and allocates about 100. */
     private static final long ALLOCATION_PER_BYTE = 128;
 
@@ -157,10 +160,15 @@ final class HostileBytesTest extends CodecTest {
     }
 
     private void assertRefused(int id, byte[] bytes) {
+        long bound = ALLOCATION_BASE_BYTES + 32L * bytes.length;
+        assertRefusedWithin(bound + LINKING_BYTES, id, bytes);
+        assertRefusedWithin(bound, id, bytes);
+    }
+
+    private void assertRefusedWithin(long bound, int id, byte[] bytes) {
         long before = threads.getCurrentThreadAllocatedBytes();
         assertThrows(UnreadableBytesException.class, () -> codec.fromBytes(id, bytes, 0, bytes.length));
         long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        long bound = ALLOCATION_BASE_BYTES + 32L * bytes.length;
         assertTrue(allocated < bound, () -> "allocated " + allocated + " bytes for " + bytes.length);
     }
 

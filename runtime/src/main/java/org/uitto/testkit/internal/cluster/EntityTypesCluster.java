@@ -31,7 +31,7 @@ import org.uitto.testkit.internal.invariants.RaftInvariants;
 import org.uitto.testkit.internal.support.InjectedBug;
 
 /** A simulated cluster whose nodes host an application's entity types, and one client. */
-public final class EntityTypesCluster extends SimulatedCluster {
+public class EntityTypesCluster extends SimulatedCluster {
     private static final NodeId CLIENT = new NodeId("client");
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
@@ -41,6 +41,8 @@ public final class EntityTypesCluster extends SimulatedCluster {
     private final FaultInjector faults;
 
     /** Starts the nodes and the client. */
+    @SuppressWarnings(
+            "this-escape") // The nodes start here, so an overriding method must not depend on a subclass's constructor.
     public EntityTypesCluster(
             World world,
             SimulatedSystem system,

@@ -48,7 +48,9 @@ final class GroupsBench implements Benchmark {
         this.count = count;
         this.cluster = LocalCluster.create(SampleActor.LEDGERS, new LocalCluster.Options(SETTINGS + count, List.of()));
         this.run = new Run(cluster, System.err::println);
-        run.startClient(""); // Before the start of the nodes is timed.
+        // Before the start of the nodes is timed. Until their code is compiled, a reply can take longer than the
+        // default limit.
+        run.startClient("uitto.proxy.give-up-after = " + REPLY_TIMEOUT.toSeconds() + " s");
     }
 
     @Override

@@ -61,9 +61,10 @@ run_tests() {
   mvn -B "$@" 2>&1 | tee -a "$work/log" || status=$?
 }
 
-# Repeats the test runner's summaries, one line for each module and set of tests, and exits.
+# Repeats the test runner's summaries and exits: the tests that failed, then one line for each module and set of tests.
 finish() {
   echo
+  sed -n -E '/^\[ERROR\] (Failures|Errors): *$/,/Tests run: /{/Tests run: /!p}' "$work/log" | cut -c 1-500
   grep -a -E '^\[(INFO|ERROR|WARNING)\] Tests run: [0-9]+, Failures: [0-9]+, Errors: [0-9]+, Skipped: [0-9]+$' "$work/log" || true
   exit "$status"
 }

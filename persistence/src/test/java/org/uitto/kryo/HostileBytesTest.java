@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,15 +24,20 @@ final class HostileBytesTest extends CodecTest {
     /** For the exception with its stack trace and message, and for what one context needs at most the first time. */
     private static final long ALLOCATION_BASE_BYTES = 256 * 1024;
 
-    /** For the classes that the JDK loads and generates when code first runs, which depends on its version. */
-    private static final long LINKING_BYTES = Runtime.version().feature() > 17 ? 256 * 1024 : 0;
-
     /** One byte can encode an object: an empty ArrayDeque takes 2 bytes and allocates about 100. */
     private static final long ALLOCATION_PER_BYTE = 128;
 
     private static final int CASES = 100_000;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    /** Reads each input first. The JVM allocates for the classes that it loads, unless an earlier test has used them. */
+    private final ActorSystem<Object> warmUpSystem = startSystem("");
+
+    @AfterAll
+    void stopWarmUpSystem() {
+        warmUpSystem.terminate();
+    }
 
     @ParameterizedTest
     @ValueSource(
@@ -161,11 +168,8 @@ final class HostileBytesTest extends CodecTest {
 
     private void assertRefused(int id, byte[] bytes) {
         long bound = ALLOCATION_BASE_BYTES + 32L * bytes.length;
-        assertRefusedWithin(bound + LINKING_BYTES, id, bytes);
-        assertRefusedWithin(bound, id, bytes);
-    }
-
-    private void assertRefusedWithin(long bound, int id, byte[] bytes) {
+        KryoCodec warmUp = KryoCodec.get(warmUpSystem);
+        assertThrows(UnreadableBytesException.class, () -> warmUp.fromBytes(id, bytes, 0, bytes.length));
         long before = threads.getCurrentThreadAllocatedBytes();
         assertThrows(UnreadableBytesException.class, () -> codec.fromBytes(id, bytes, 0, bytes.length));
         long allocated = threads.getCurrentThreadAllocatedBytes() - before;

@@ -9,12 +9,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.samples.journals.PostgresqlServer;
 
 /** The shop on three processes, with its view in PostgreSQL. */
@@ -36,8 +36,7 @@ class ShopProcessesTest {
         Optional<Path> programs = PostgresqlServer.programs();
         assumeTrue(programs.isPresent(), "PostgreSQL is not installed. On Debian: apt-get install postgresql");
         try (PostgresqlServer server = PostgresqlServer.start(programs.get());
-                ShopCluster shop =
-                        new ShopCluster(server, SETTINGS, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+                ShopCluster shop = new ShopCluster(server, SETTINGS, LocalCluster.Options.QUICK_START);
                 CartLoad load = new CartLoad(shop.client(), 200)) {
             shop.startAll();
             shop.awaitProjectingEverywhere();

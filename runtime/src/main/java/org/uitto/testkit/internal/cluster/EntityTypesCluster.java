@@ -40,9 +40,8 @@ public class EntityTypesCluster extends SimulatedCluster {
     private final Story story;
     private final FaultInjector faults;
 
-    /** Starts the nodes and the client. */
-    @SuppressWarnings(
-            "this-escape") // The nodes start here, so an overriding method must not depend on a subclass's constructor.
+    /** Starts the nodes and the client, so an overriding method must not depend on a subclass's constructor. */
+    @SuppressWarnings("this-escape")
     public EntityTypesCluster(
             World world,
             SimulatedSystem system,

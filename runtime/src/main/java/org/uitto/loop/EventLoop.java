@@ -96,7 +96,7 @@ final class EventLoop {
         if (users > 0 || leaveNumber != leaveCount) {
             return;
         }
-        if (priorityTasks.isEmpty() && Thread.currentThread() == loopThread) {
+        if (tasks.isEmpty() && priorityTasks.isEmpty() && Thread.currentThread() == loopThread) {
             loopThread = NO_THREAD;
             step.incrementAndGet(); // The next thread starts outside a task.
         } else {
@@ -108,6 +108,22 @@ final class EventLoop {
     void execute(Runnable task) {
         tasks.add(task);
         wake();
+    }
+
+    /**
+     * Submits a task that, when its turn comes, moves to the end of the queue once. Thread-safe.
+     *
+     * <p>A follower's log write takes two tasks, of the log store and of the journal. This lets both precede the task that applies
+     * the committed entries, so that the disk works in parallel with it.
+     */
+    void executeYielding(Runnable task) {
+        execute(() -> {
+            if (tasks.isEmpty()) {
+                task.run();
+            } else {
+                execute(task);
+            }
+        });
     }
 
     /** Submits a priority task. Thread-safe. */

@@ -96,7 +96,7 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
 
     /** The choice is made when a task's turn comes, so that the tasks that are already queued leave the loop too. */
     private ExecutorService withPoolForCongestion(ExecutorService pool) {
-        Consumer<Runnable> queue = task -> loop.execute(() -> {
+        Consumer<Runnable> queue = task -> loop.executeYielding(() -> {
             if (loop.stalls().isCongested() && !pool.isShutdown()) {
                 pool.execute(task);
             } else {

@@ -187,6 +187,40 @@ class EventLoopTest {
         assertEquals(300, turns.length());
     }
 
+    @Test
+    void yieldingTasksMoveToTheEndOnceAndKeepTheirOrder() throws InterruptedException {
+        CountDownLatch allAreQueued = new CountDownLatch(1);
+        CountDownLatch done = new CountDownLatch(1);
+        List<String> order = new ArrayList<>();
+        loop.execute(() -> awaitOnLoop(allAreQueued));
+        loop.execute(() -> loop.execute(() -> {
+            order.add("successor");
+            loop.execute(() -> {
+                order.add("its successor");
+                done.countDown();
+            });
+        }));
+        loop.executeYielding(() -> order.add("first"));
+        loop.executeYielding(() -> order.add("second"));
+        allAreQueued.countDown();
+
+        assertTrue(done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        assertEquals(List.of("successor", "first", "second", "its successor"), order);
+    }
+
+    @Test
+    void runsAYieldingTaskThatHasMovedBehindTheDepartureOfTheLastUser() throws InterruptedException {
+        CountDownLatch hasLeft = new CountDownLatch(1);
+        CountDownLatch hasRun = new CountDownLatch(1);
+        loop.execute(() -> awaitOnLoop(hasLeft));
+        loop.executeYielding(hasRun::countDown);
+        loop.leave();
+        hasLeft.countDown();
+
+        assertTrue(hasRun.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        loop.join();
+    }
+
     private static void awaitOnLoop(CountDownLatch latch) {
         try {
             latch.await();

@@ -142,12 +142,14 @@ final class JournalWriter {
             List<JournalRequest> group = take();
             Throwable failure = null;
             try {
+                boolean hasWrite = false;
                 for (JournalRequest request : group) {
                     done.add(request.stage(store));
+                    hasWrite |= request.isWrite();
                 }
                 long startNanos = System.nanoTime();
                 store.commit();
-                if (group.stream().anyMatch(JournalRequest::isWrite)) {
+                if (hasWrite) {
                     watch.recordWrite(System.nanoTime() - startNanos);
                     listeners.onCommitted(store, group);
                     if (backoff.onSuccess()) {

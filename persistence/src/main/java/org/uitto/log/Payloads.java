@@ -1,6 +1,9 @@
 package org.uitto.log;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -199,6 +202,8 @@ public final class Payloads {
 
     /** Collects entries. Not thread-safe; must not be used after {@link #build()}. */
     public static final class Builder {
+        private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
         private byte[] bytes = new byte[256];
         private int lengthBytes;
         private int count;
@@ -215,7 +220,8 @@ public final class Payloads {
                 bytes = Arrays.copyOf(bytes, Math.max(needed, (int)
                         Math.min(Integer.MAX_VALUE - 8L, bytes.length * 2L)));
             }
-            ByteBuffer.wrap(bytes, lengthBytes, HEADER_BYTES).putInt(length).put(kind.code());
+            INT.set(bytes, lengthBytes, length);
+            bytes[lengthBytes + Integer.BYTES] = kind.code();
             System.arraycopy(array, offset, bytes, lengthBytes + HEADER_BYTES, length);
             lengthBytes = needed;
             count++;

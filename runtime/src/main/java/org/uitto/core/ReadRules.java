@@ -48,6 +48,9 @@ record ReadRules(NodeView node, Leader leader, long nowNanos) {
     /** Determines which reads the followers' replies have confirmed. */
     ReadResult checkPending() {
         ReadRounds reads = confirmed();
+        if (reads.waiting().isEmpty()) {
+            return new ReadResult(reads, List.of(), false);
+        }
         boolean servesReads = leader.commitIndex() >= leader.noOpIndex(); // Thesis §6.4, step 1.
         List<Long> ready = new ArrayList<>();
         List<WaitingRead> waiting = new ArrayList<>();

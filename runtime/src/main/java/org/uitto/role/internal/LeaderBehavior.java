@@ -99,7 +99,10 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
     /** Sends pending entries to the followers after every decision, as far as the in-flight limits allow. */
     @Override
     Behavior<RaftInput> stay() {
-        perform(evaluate(LeaderRules::replicate));
+        Transition replication = evaluate(LeaderRules::replicate);
+        if (!replication.sendNow().isEmpty()) {
+            perform(replication);
+        }
         return this;
     }
 

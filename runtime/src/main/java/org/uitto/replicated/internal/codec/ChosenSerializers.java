@@ -2,7 +2,6 @@ package org.uitto.replicated.internal.codec;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -42,14 +41,18 @@ final class ChosenSerializers {
     /** Returns the serializer of {@code value}, or of its content if it is a wrapper; null for Kryo. */
     @Nullable
     Serializer boundTo(Object value) {
-        Object content = Objects.requireNonNullElse(ValueCodec.contentOf(value), value);
-        return isPayload
-                ? kryo.bindings().delegateFor(content)
-                : bound.computeIfAbsent(
-                                content.getClass(),
-                                type -> Optional.of(ValueCodec.serializerFor(system, content))
-                                        .filter(found -> !(found instanceof KryoSerializer)))
-                        .orElse(null);
+        Object wrapped = ValueCodec.contentOf(value);
+        Object content = wrapped == null ? value : wrapped;
+        if (isPayload) {
+            return kryo.bindings().delegateFor(content);
+        }
+        Optional<Serializer> known = bound.get(content.getClass());
+        if (known == null) {
+            known = Optional.of(ValueCodec.serializerFor(system, content))
+                    .filter(found -> !(found instanceof KryoSerializer));
+            bound.put(content.getClass(), known);
+        }
+        return known.orElse(null);
     }
 
     /** Returns the names of the classes with a hand-written Kryo serializer. */

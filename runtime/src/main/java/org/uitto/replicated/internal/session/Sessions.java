@@ -79,8 +79,12 @@ public final class Sessions {
 
     /** Returns whether {@code session} has a committed command numbered {@code number} or higher. */
     boolean hasReached(long session, long number) {
-        Session known = byId.get(session);
+        Session known = find(session);
         return known != null && number < known.replies.endNumber();
+    }
+
+    private @Nullable Session find(long id) {
+        return id == latestId && latest != null ? latest : byId.get(id);
     }
 
     /** Returns whether the proxy has acknowledged the reply to {@code number}. */
@@ -119,7 +123,7 @@ public final class Sessions {
     /** Records that the command of {@code entry} has taken effect. */
     public void record(CommandEntry entry) {
         advance(entry.timeMillis());
-        Session session = entry.session() == latestId && latest != null ? latest : byId.get(entry.session());
+        Session session = find(entry.session());
         if (session == null) {
             return; // The session expired while the command was in flight, so its reply cannot be requested.
         }

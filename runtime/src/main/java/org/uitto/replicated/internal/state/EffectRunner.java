@@ -283,7 +283,7 @@ final class EffectRunner<Event, State> {
         lastSteps[counterOf(handled.entityId)] = ++stepCount;
         ActorRef<Object> ask =
                 handled.origin.replyTo().filter(ReplyTargets::isAsk).orElse(null);
-        long startMillis = slowHandlers.nowMillis();
+        slowHandlers.start();
         if (ask == null) {
             runSideEffect(step, handled.stateAfter);
         } else {
@@ -293,11 +293,7 @@ final class EffectRunner<Event, State> {
                     () -> runSideEffect(step, handled.stateAfter));
         }
         List<Event> events = Inside.events(handled.effect);
-        slowHandlers.check(
-                startMillis,
-                "thenRun after",
-                events.isEmpty() ? null : entities.unwrap(events.get(0)),
-                handled.entityId);
+        slowHandlers.check("thenRun after", events.isEmpty() ? null : entities.unwrap(events.get(0)), handled.entityId);
         return true;
     }
 

@@ -152,7 +152,7 @@ public final class LeaderTermState<Command, Event, State> {
         this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
         this.deliveries = new DeliveryTracker(term, replies, setup.context());
         this.mailboxes = new CommandMailboxes<>(term, setup.context(), entities);
-        this.slowHandlers = new SlowHandlerLogger(setup.context(), setup.clock());
+        this.slowHandlers = new SlowHandlerLogger(setup.context());
         this.effects = new EffectRunner<>(
                 replies, deliveries, entities, mailboxes::release, slowHandlers, setup.context()::getLog);
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
@@ -306,6 +306,7 @@ public final class LeaderTermState<Command, Event, State> {
             } else if (setup.dispute().get().isPresent() && !machine.isAllowedInDispute(speculative, next.command)) {
                 reject(next, Rejection.of(setup.dispute().get().orElseThrow()));
             } else if (!startLoading(next)) {
+                slowHandlers.start();
                 runHandler(next);
             }
         }
@@ -372,6 +373,7 @@ public final class LeaderTermState<Command, Event, State> {
     /** Announces the next batch of commands. */
     public void beginBatch() {
         deduplicator.beginBatch();
+        slowHandlers.start();
     }
 
     /**
@@ -453,7 +455,6 @@ public final class LeaderTermState<Command, Event, State> {
         }
         mailboxes.onHandling(queued);
         Rejection rejection;
-        long startMillis = slowHandlers.nowMillis();
         try {
             Effect<Event, State> effect = machine.handle(speculative, command);
             if (!Inside.events(effect).isEmpty()) {
@@ -484,7 +485,7 @@ public final class LeaderTermState<Command, Event, State> {
             rejections.logRejection(command, "was not handled: its handler failed", e);
             rejection = Rejection.of("Its handler failed: " + ApplicationExceptionPolicy.describe(e));
         } finally {
-            slowHandlers.check(startMillis, "the command or event handler of", entities.unwrap(command), entityId);
+            slowHandlers.check("the command or event handler of", entities.unwrap(command), entityId);
         }
         reject(queued, rejection);
         return true;

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -161,12 +160,12 @@ public class CommandPathBenchmark {
         return handleBatch();
     }
 
-    /** Returns a context without an actor. */
-    private static ActorContext<ReplicaInput> stubContext() {
+    /** Returns the context of an actor that ignores all messages. */
+    private ActorContext<ReplicaInput> stubContext() {
         CompletableFuture<ActorContext<ReplicaInput>> context = new CompletableFuture<>();
-        BehaviorTestKit.create(Behaviors.<ReplicaInput>setup(given -> {
+        kit.spawn(Behaviors.<ReplicaInput>setup(given -> {
             context.complete(given);
-            return Behaviors.empty();
+            return Behaviors.ignore();
         }));
         return context.join();
     }
@@ -196,6 +195,7 @@ public class CommandPathBenchmark {
         BatchHeader header = new BatchHeader(SESSION, 1, 1, 1, 1, false);
         LeaderSession session = Objects.requireNonNull(leadership.admit(
                 new ReplicaInput.CommandBatch(proxy, header, new ReplicaInput.LocalCommands(List.of(command)))));
+        leadership.beginBatch();
         codec.beginBatch();
         try {
             for (int i = 0; i < BATCH; i++) {

@@ -1,8 +1,8 @@
 package org.uitto;
 
-import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 import static org.uitto.log.ProtocolVersion.PRESENT;
 
 import com.typesafe.config.ConfigFactory;

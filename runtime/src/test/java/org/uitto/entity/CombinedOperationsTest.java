@@ -1,11 +1,11 @@
 package org.uitto.entity;
 
-import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.PurseCluster.TIMEOUT;
 import static org.uitto.entity.PurseCluster.joined;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package org.uitto.samples;
 
-import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 import static org.uitto.samples.ErasurePageTest.assertRuns;
 
 import com.typesafe.config.Config;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.internal.testing.Waiting.await;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 /** The test runs the detector itself, so it does not depend on time. */
 @Timeout(60)
 class StallDetectorTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private final EventLoop loop = new EventLoop(Thread::new, Duration.ZERO);
     private final StallDetector detector = loop.stalls();
     private final Semaphore started = new Semaphore(0);
@@ -64,7 +66,7 @@ class StallDetectorTest {
         mayEnd.release();
         first.join();
         Thread second = loopThread();
-        await().until(() -> second.getState() == Thread.State.WAITING);
+        waitAtMost(TIMEOUT).until(() -> second.getState() == Thread.State.WAITING);
         elapse(StallDetector.CONGESTED_INTERVALS);
         assertFalse(detector.isCongested());
         assertEquals(second, loopThread());
@@ -104,6 +106,6 @@ class StallDetectorTest {
 
         started.acquire(runs.length());
         assertTrue(IntStream.range(0, runs.length()).allMatch(task -> runs.get(task) == 1));
-        await().until(() -> loop.step() % 2 == 0);
+        waitAtMost(TIMEOUT).until(() -> loop.step() % 2 == 0);
     }
 }

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.internal.testing.Waiting.await;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +35,8 @@ import org.uitto.store.internal.StoreView;
 import org.uitto.store.internal.Stores;
 
 class RocksStoreTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private static final int MEMORY_BYTES = 16 << 20;
 
     @TempDir
@@ -147,7 +150,7 @@ class RocksStoreTest {
         store.purge(List.of(key(500), key(0)));
         List<StoreFile> files = store.checkpoint("g/1");
 
-        await().ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
         assertFails(Kind.CLOSED, () -> old.get(key(0)));
         assertEquals(999, values(current).size());
         assertEquals(values(current), values(provider.open("g", "g/1", files).view()));
@@ -165,7 +168,7 @@ class RocksStoreTest {
         store.purge(List.of(bytes("key")));
         store.checkpoint("g/1");
 
-        await().ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
     }
 
     @Test
@@ -181,7 +184,8 @@ class RocksStoreTest {
         store.purge(List.of());
         store.checkpoint("g/1");
 
-        await().ignoreExceptions()
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
                 .untilAsserted(() -> assertEquals(
                         List.of("value400;"),
                         foundInFiles(List.of("value399;", "value400;", "value402;", "value999;"))));
@@ -218,7 +222,7 @@ class RocksStoreTest {
             assertEquals(100_000, values(store.view()).size());
         }
 
-        await().until(() -> provider.usage().orElseThrow().usedBytes() > 3L * MEMORY_BYTES);
+        waitAtMost(TIMEOUT).until(() -> provider.usage().orElseThrow().usedBytes() > 3L * MEMORY_BYTES);
         assertTrue(
                 provider.usage().orElseThrow().memoryBytes() <= MEMORY_BYTES,
                 provider.usage().toString());

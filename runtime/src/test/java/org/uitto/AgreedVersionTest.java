@@ -76,7 +76,9 @@ class AgreedVersionTest {
 
             MembershipOutcome tooFar = agree(client, ProtocolVersion.PRESENT + 1, TIMEOUT);
             assertEquals(Result.REFUSED, tooFar.result());
-            assertTrue(tooFar.reason().contains("supports only protocol version 4"), tooFar.reason());
+            assertTrue(
+                    tooFar.reason().contains("supports only protocol version " + ProtocolVersion.PRESENT),
+                    tooFar.reason());
             assertEquals(
                     Result.DONE, agree(client, ProtocolVersion.PRESENT, TIMEOUT).result());
 

@@ -76,10 +76,15 @@ class ReleasedApiTest {
     }
 
     @Test
+    void keepsTheApiOfTheFourthRelease() throws IOException {
+        assertCompatible(compare(ReleasedJar.pathOfFourth(), THIS_VERSION).incompatibilities());
+    }
+
+    @Test
     void addsNoPublicInternalApiTypeOutsideInternalPackages() throws IOException {
         assertEquals(
                 Set.of(),
-                compare(ReleasedJar.pathOfThird(), THIS_VERSION).newInternalApiTypes(),
+                compare(ReleasedJar.pathOfFourth(), THIS_VERSION).newInternalApiTypes(),
                 "After a release these could never be removed: move them to an internal package");
     }
 }

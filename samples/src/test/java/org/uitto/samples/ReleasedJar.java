@@ -24,6 +24,11 @@ public final class ReleasedJar {
         return path("uitto-released-0.3.jar", "1e197c8f");
     }
 
+    /** Returns the absolute path of the jar of version 0.4. */
+    public static String pathOfFourth() {
+        return path("uitto-released-0.4.jar", "ad899486");
+    }
+
     private static String path(String property, String commit) {
         String value = System.getProperty(property, "");
         Assumptions.assumeFalse(

@@ -35,8 +35,8 @@ class NotedNumberTest {
 
     /** A status reply carries protocol versions in the padding of an incarnation number and of a log index. */
     @Test
-    void presentProtocolVersionFitsBesideFourTrillion() {
-        NotedNumber number = new NotedNumber(4_000_000_000_000L, ProtocolVersion.PRESENT - ProtocolVersion.FIRST);
+    void fourthProtocolVersionFitsBesideFourTrillion() {
+        NotedNumber number = new NotedNumber(4_000_000_000_000L, ProtocolVersion.FOURTH - ProtocolVersion.FIRST);
         byte[] bytes = written(number.value(), number.note());
 
         assertEquals(number, NotedNumber.read(new Input(bytes)));

@@ -51,11 +51,11 @@ class UittoSettingsTest {
     void acceptsOnlyKnownInitialVersions() throws IOException {
         String path = "uitto.raft.initial-protocol-version";
         assertEquals(2, UittoSettings.of(config(path + " = 2"), "system").initialVersion());
-        for (String wrong : List.of("0", "5", "0.3", "latest")) {
+        for (String wrong : List.of("0", "6", "0.3", "latest")) {
             assertRefused(
                     path + " = " + wrong,
                     path + " ($FILE: 5): \"" + wrong
-                            + "\" is not a protocol version of this release. Set it to auto, or to a whole number from 1 to 4; see docs/operate/upgrade.md.");
+                            + "\" is not a protocol version of this release. Set it to auto, or to a whole number from 1 to 5; see docs/operate/upgrade.md.");
         }
     }
 

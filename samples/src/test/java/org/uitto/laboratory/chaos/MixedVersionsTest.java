@@ -68,6 +68,12 @@ class MixedVersionsTest {
         rollBackAndUpgrade(ReleasedJar.pathOfThird(), true);
     }
 
+    @Tag("long")
+    @Test
+    void aClusterOfTheFourthReleaseCanBeRolledBackUntilUpgrade() throws Exception {
+        rollBackAndUpgrade(ReleasedJar.pathOfFourth(), true);
+    }
+
     private void rollBackAndUpgrade(String jar, boolean hasRunReleasedUpgrade) throws Exception {
         run(jar, mix -> {
             if (hasRunReleasedUpgrade) {

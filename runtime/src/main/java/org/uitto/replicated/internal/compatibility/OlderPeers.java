@@ -8,6 +8,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.role.GroupStatus;
 
 /** Decides which form of a message a peer can read. */
 public final class OlderPeers {
@@ -52,11 +53,15 @@ public final class OlderPeers {
     }
 
     /**
-     * Returns whether {@code status} has details that were parsed from a {@link StatusText}, although its node can send them
-     * as fields. The first request cannot ask for fields, because an old node would drop it.
+     * Returns whether {@code status} has details that were parsed from a {@link StatusText}, or a version that may not
+     * have fit into its {@link PaddedNumber}, although its node can send them as fields. The first request cannot ask for fields, because an old node would drop it.
      */
     public static boolean shouldRequestFields(ReplicaStatus status) {
-        return status.group().version() >= ProtocolVersion.FOURTH
-                && StatusText.encode(status).isPresent();
+        GroupStatus group = status.group();
+        return group.version() >= ProtocolVersion.FOURTH
+                && (StatusText.encode(status).isPresent()
+                        || PaddedNumber.isFull(
+                                group.configurationIndex(),
+                                group.configuration().version()));
     }
 }

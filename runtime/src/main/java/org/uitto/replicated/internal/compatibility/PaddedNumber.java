@@ -8,6 +8,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 
 /** A varint whose padding, which Uitto 0.1 ignores, holds what 0.2 and 0.3 have added to a message. New data goes into tagged fields. */
 public final class PaddedNumber {
+    private static final int MAX_BYTES = 9;
     private static final int ACCEPTS_CHUNKS = 1;
     private static final int HAS_LINEAGE = 2;
 
@@ -26,6 +27,11 @@ public final class PaddedNumber {
 
     public static void writeWithVersion(Output output, long value, int version) {
         new NotedNumber(value, version - ProtocolVersion.FIRST).write(output);
+    }
+
+    /** Returns whether the padding of {@code value} has no space for a version above {@code version}. */
+    public static boolean isFull(long value, int version) {
+        return Output.varLongLength(value, true) + version - ProtocolVersion.FIRST >= MAX_BYTES;
     }
 
     /** Writes the term of {@code info} with the flags {@link #acceptsChunks} and {@link #hasLineage}. */

@@ -40,6 +40,7 @@ final class StatusCodec {
     private static final int MEMORY_LIMIT = 3;
     private static final int FAILED_COUNT = 4;
     private static final int FAILED_ENTITY = 5;
+    private static final int AGREED_VERSION = 6;
 
     // The tags of a failed entity.
     private static final int ENTITY_ID = 1;
@@ -90,14 +91,21 @@ final class StatusCodec {
                             .addText(EVENT, each.event())
                             .addText(ERROR, each.error()));
         }
+        int agreed = status.group().configuration().version();
+        if (PaddedNumber.isFull(status.group().configurationIndex(), agreed)) {
+            fields.addNumber(AGREED_VERSION, agreed);
+        }
         writeGroup(output, limits, status.group());
         fields.write(output);
         writeReplica(output, status);
     }
 
     static ReplicaStatus readTagged(Input input, KryoLimits limits) {
-        GroupStatus group = readGroup(input, limits);
+        GroupStatus fixed = readGroup(input, limits);
         TaggedFields fields = TaggedFields.read(input);
+        GroupStatus group = fields.number(AGREED_VERSION)
+                .map(version -> withAgreedVersion(fixed, version.intValue()))
+                .orElse(fixed);
         List<FailedEntities.Failure> named = fields.nested(FAILED_ENTITY).stream()
                 .map(each -> new FailedEntities.Failure(
                         each.text(ENTITY_ID).orElse(""),
@@ -111,6 +119,26 @@ final class StatusCodec {
                         .orElse(group),
                 new FailedEntities(fields.number(FAILED_COUNT).orElse(0L).intValue(), named),
                 fields.text(MEMORY_LIMIT));
+    }
+
+    private static GroupStatus withAgreedVersion(GroupStatus group, int version) {
+        return new GroupStatus(
+                group.group(),
+                group.node(),
+                group.incarnation(),
+                group.role(),
+                group.term(),
+                group.votedFor(),
+                group.leader(),
+                group.log(),
+                group.disk(),
+                group.configuration().speaking(version),
+                group.configurationIndex(),
+                group.peers(),
+                group.transferTarget(),
+                group.quiescent(),
+                group.trouble(),
+                group.version());
     }
 
     private static void writeReplica(Output output, ReplicaStatus status) {

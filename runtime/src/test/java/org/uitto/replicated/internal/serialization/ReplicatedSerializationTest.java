@@ -480,6 +480,39 @@ class ReplicatedSerializationTest {
     }
 
     @Test
+    void theAgreedVersionSurvivesALongLog() throws KryoSerializationException {
+        GroupStatus group = leading().group();
+        ReplicaStatus status = new ReplicaStatus(
+                new GroupStatus(
+                        group.group(),
+                        group.node(),
+                        group.incarnation(),
+                        group.role(),
+                        group.term(),
+                        group.votedFor(),
+                        group.leader(),
+                        group.log(),
+                        group.disk(),
+                        group.configuration().speaking(5),
+                        1L << 35,
+                        group.peers(),
+                        group.transferTarget(),
+                        group.quiescent(),
+                        Optional.empty(),
+                        5),
+                1,
+                false,
+                0,
+                "");
+
+        ReplicaStatus untagged = (ReplicaStatus) read(155, hexOf(status));
+
+        assertEquals(4, untagged.group().configuration().version());
+        assertTrue(OlderPeers.shouldRequestFields(untagged));
+        assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
+    }
+
+    @Test
     void theOlderStatusKeepsItsDetailsApart() throws KryoSerializationException {
         ReplicaStatus all = troubled("The disk\nis full", false);
         GroupStatus healthy = leading().group();

@@ -84,6 +84,7 @@ final class StatusTable {
             case 2 -> "0.2";
             case 3 -> "0.3";
             case 4 -> "0.4";
+            case 5 -> "0.5";
             default -> "?";
         };
     }

@@ -237,6 +237,7 @@ public final class Operations {
                 node -> Optional.ofNullable(settings.members().contacts().get(node))
                         .map(Contact::toString),
                 () -> hosting.listed().keySet(),
+                registry.replicas()::recoveredIndexOf,
                 timeout);
         return adminClient
                 .local(hosting.listed(), timeout)

@@ -14,7 +14,7 @@ public record Readiness(List<String> obstacles) {
 
     /**
      * Returns whether the node is ready: in each group of which it is a member, it knows the leader, is not still
-     * rejoining, and has caught up with the log.
+     * rejoining, and has applied the log.
      */
     public boolean isReady() {
         return obstacles.isEmpty();

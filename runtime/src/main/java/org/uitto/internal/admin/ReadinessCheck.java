@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -26,12 +27,14 @@ import org.uitto.role.PeerStatus;
  * @param configuredAddress the address from the settings, for a node that has none in the group's configuration
  * @param running the groups that currently have a replica here; a replica may start further groups once it has
  *     recovered its state
+ * @param recoveredIndex the last index of a replica's log when it started
  */
 public record ReadinessCheck(
         AdminClient adminClient,
         Function<GroupId, List<String>> contacts,
         Function<NodeId, Optional<String>> configuredAddress,
         Supplier<Set<GroupId>> running,
+        ToLongFunction<GroupId> recoveredIndex,
         Duration timeout) {
     /** The lag that still counts as caught up: a busy group writes this many entries in a moment. */
     private static final long MAX_LAG_ENTRIES = 10_000;
@@ -95,9 +98,15 @@ public record ReadinessCheck(
                                                             .replace('_', '-') + " and knows no leader."));
         } else if (replica.appliedIndex() == 0 && own.lastLog().index() > 0) {
             return obstacle(own, "it is still recovering its state.");
+        }
+        // A leader may have truncated the recovered log since.
+        long toReplay =
+                Math.min(recoveredIndex.applyAsLong(own.group()), own.lastLog().index()) - replica.appliedIndex();
+        if (toReplay > 0) {
+            return obstacle(own, "it is still replaying its log, of which " + toReplay + " entries remain.");
         } else if (own.role() == Role.LEADER || own.quiescent()) {
-            return CompletableFuture.completedFuture(
-                    ReplicaReadiness.READY); // A follower becomes quiescent only when it has the whole log.
+            // A follower becomes quiescent only when it has the whole log.
+            return CompletableFuture.completedFuture(ofAppliedIndex(replica, own.commitIndex()));
         }
         NodeId leader = own.leader().get();
         Optional<String> contact = own.configuration().contactOf(leader).or(() -> configuredAddress.apply(leader));
@@ -108,10 +117,11 @@ public record ReadinessCheck(
                 .status(own.group(), contact.get(), false, timeout)
                 .handle((known, failure) -> known == null
                         ? notReady(own, "its leader " + leader + " does not reply.")
-                        : seenBy(known.group(), own));
+                        : seenBy(known.group(), replica));
     }
 
-    private static ReplicaReadiness seenBy(GroupStatus leader, GroupStatus own) {
+    private static ReplicaReadiness seenBy(GroupStatus leader, ReplicaStatus replica) {
+        GroupStatus own = replica.group();
         Optional<PeerStatus> seen = leader.peers().stream()
                 .filter(peer -> peer.node().equals(own.node()))
                 .findFirst();
@@ -126,13 +136,21 @@ public record ReadinessCheck(
         // Measured from the commit index, because entries in flight do not count as lag.
         long lag = leader.log().commitIndex() - seen.get().matchIndex();
         if (lag <= MAX_LAG_ENTRIES) {
-            return ReplicaReadiness.READY;
+            return ofAppliedIndex(replica, leader.commitIndex());
         }
         return notReady(
                 own,
                 seen.get().isMatchKnown()
                         ? "it is " + lag + " entries behind its leader."
                         : "its leader does not know its match index yet.");
+    }
+
+    /** Counts only the entries that the replica had when it reported its status, which may be older than {@code commitIndex}. */
+    private static ReplicaReadiness ofAppliedIndex(ReplicaStatus replica, long commitIndex) {
+        long lag = Math.min(commitIndex, replica.group().lastLog().index()) - replica.appliedIndex();
+        return lag <= MAX_LAG_ENTRIES
+                ? ReplicaReadiness.READY
+                : notReady(replica.group(), "it has yet to apply " + lag + " committed entries.");
     }
 
     private static ReplicaReadiness notMember(GroupStatus own) {

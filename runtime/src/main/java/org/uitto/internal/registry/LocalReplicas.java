@@ -35,6 +35,12 @@ public final class LocalReplicas {
         return observer == null ? ReplicaSummary.of(group, Phase.UNAVAILABLE) : observer.summary;
     }
 
+    /** Returns the last index of a replica's log when it started; 0 until it has loaded the log. */
+    public long recoveredIndexOf(GroupId group) {
+        Observer observer = observers.get(group);
+        return observer == null ? 0 : observer.recoveredIndex;
+    }
+
     /** Returns false if this node has replicas, and their logs show that it is no voter. */
     public boolean mayVote() {
         return observers.isEmpty() || observers.values().stream().anyMatch(observer -> observer.mayVote);
@@ -58,6 +64,7 @@ public final class LocalReplicas {
         private long configurationIndex;
         private long lastTerm;
         volatile ReplicaSummary summary;
+        volatile long recoveredIndex;
         volatile boolean mayVote = true;
         volatile boolean mayHaveData = true;
         volatile int historyId = Lineage.NO_ID;
@@ -76,6 +83,7 @@ public final class LocalReplicas {
 
         @Override
         public void onStarted(RoleState initial, LogView log) {
+            recoveredIndex = log.last().index();
             read(initial, log);
             checkIfEmpty();
         }

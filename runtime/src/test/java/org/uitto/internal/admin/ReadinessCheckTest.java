@@ -1,0 +1,155 @@
+package org.uitto.internal.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.LogPosition;
+import org.uitto.log.Member;
+import org.uitto.log.NodeId;
+import org.uitto.node.internal.Remoting;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
+import org.uitto.role.DiskStatus;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.GroupStatus.Role;
+import org.uitto.role.LogStatus;
+import org.uitto.role.PeerStatus;
+
+/** Tests that a replica with the whole log is ready only once it has applied that log. */
+class ReadinessCheckTest {
+    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.load());
+    private static final GroupId GROUP = new GroupId("g");
+    private static final NodeId LEADER = new NodeId("a");
+    private static final NodeId FOLLOWER = new NodeId("b");
+    private static final long LAST = 31_000;
+
+    private enum Kind {
+        LEADER,
+        FOLLOWER,
+        QUIESCENT_FOLLOWER
+    }
+
+    /** Leads every path to one actor. */
+    private record FixedRemoting(ActorRef<?> actor) implements Remoting {
+        @Override
+        public ActorSelection select(String path) {
+            return Adapter.toClassic(KIT.system()).actorSelection(actor.path());
+        }
+
+        @Override
+        public <T> ActorRef<T> resolve(String path) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isLocal(ActorRef<?> other) {
+            return true;
+        }
+
+        @Override
+        public Stream<String> addressesOf(String host) {
+            return Stream.of();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    private static ReplicaStatus status(Kind kind, long lastIndex, long commitIndex, long appliedIndex) {
+        boolean isLeader = kind == Kind.LEADER;
+        PeerStatus peer = new PeerStatus(
+                FOLLOWER, lastIndex, lastIndex + 1, PeerStatus.Mode.REPLICATE, PeerStatus.Standing.COUNTS, 0, 0, 0, 0);
+        GroupStatus group = new GroupStatus(
+                GROUP,
+                isLeader ? LEADER : FOLLOWER,
+                1,
+                isLeader ? Role.LEADER : Role.FOLLOWER,
+                1,
+                Optional.empty(),
+                Optional.of(LEADER),
+                new LogStatus(
+                        LogPosition.ZERO,
+                        new LogPosition(1, lastIndex),
+                        commitIndex,
+                        lastIndex,
+                        Optional.empty(),
+                        0,
+                        0),
+                new DiskStatus(0, 0, 0),
+                Configuration.of(Map.of(LEADER, Member.at("127.0.0.1:1"), FOLLOWER, Member.at("127.0.0.1:2"))),
+                0,
+                isLeader ? List.of(peer) : List.of(),
+                Optional.empty(),
+                kind == Kind.QUIESCENT_FOLLOWER,
+                Optional.empty());
+        return new ReplicaStatus(group, appliedIndex, false, 0, "");
+    }
+
+    /** Checks {@code own} against a leader that has committed and replicated all entries up to {@link #LAST}. */
+    private static List<String> reasons(ReplicaStatus own, long recoveredIndex) {
+        ActorRef<GetReplicaStatus> leader = KIT.spawn(Behaviors.receiveMessage(request -> {
+            request.reply(status(Kind.LEADER, LAST, LAST, LAST));
+            return Behaviors.same();
+        }));
+        return new ReadinessCheck(
+                        new AdminClient(KIT.system(), UittoSettings.of(KIT.system()), new FixedRemoting(leader)),
+                        group -> List.of(),
+                        node -> Optional.empty(),
+                        () -> Set.of(GROUP),
+                        group -> recoveredIndex,
+                        Duration.ofSeconds(30))
+                .of(new NodeReplicas(List.of(own), List.of()))
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void requiresEveryEntryOfTheRecoveredLogEvenBeforeItIsKnownToBeCommitted() {
+        for (Kind kind : Kind.values()) {
+            assertEquals(
+                    List.of("g: it is still replaying its log, of which 2 entries remain."),
+                    reasons(status(kind, LAST, LAST - 2, LAST - 2), LAST),
+                    kind.name());
+            assertEquals(List.of(), reasons(status(kind, LAST, LAST, LAST), LAST), kind.name());
+        }
+    }
+
+    @Test
+    void doesNotWaitForRecoveredEntriesThatALeaderHasTruncated() {
+        assertEquals(List.of(), reasons(status(Kind.FOLLOWER, LAST, LAST, LAST), LAST + 5));
+    }
+
+    @Test
+    void limitsTheEntriesThatWereReceivedLaterAndAreNotApplied() {
+        for (Kind kind : Kind.values()) {
+            assertEquals(
+                    List.of("g: it has yet to apply 10001 committed entries."),
+                    reasons(status(kind, LAST, LAST, LAST - 10_001), 1_000),
+                    kind.name());
+            assertEquals(List.of(), reasons(status(kind, LAST, LAST, LAST - 10_000), 1_000), kind.name());
+        }
+    }
+
+    @Test
+    void doesNotCountEntriesThatWereCommittedBetweenTheTwoRequests() {
+        assertEquals(List.of(), reasons(status(Kind.FOLLOWER, 2_000, 2_000, 2_000), 1_000));
+    }
+}

@@ -1,5 +1,6 @@
 package org.uitto.testkit.internal.cluster;
 
+import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.uitto.testkit.internal.support.InjectedBug;
 public class EntityTypesCluster extends SimulatedCluster {
     private static final NodeId CLIENT = new NodeId("client");
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
+    private static final String INITIAL_VERSION = "uitto.raft.initial-protocol-version";
 
     private final List<? extends Entity<?, ?>> entities;
     private final Map<NodeId, Map<String, SimulatedEntityType<?>>> types = new HashMap<>();
@@ -53,15 +55,13 @@ public class EntityTypesCluster extends SimulatedCluster {
                 nodes("n", nodeCount),
                 new ClusterSettings(
                         raftSettings(system), world.random("snapshots").between(500, 20_000)));
+        Config config = system.system().settings().config();
         settings()
-                .diskStoreChance(
-                        system.system()
-                                        .settings()
-                                        .config()
-                                        .getString("uitto.entities.store")
-                                        .equals("disk")
-                                ? 1
-                                : 0);
+                .diskStoreChance(config.getString("uitto.entities.store").equals("disk") ? 1 : 0)
+                .keepsEvents(config.getString("uitto.events.keep").equals("all"));
+        if (!config.getString(INITIAL_VERSION).equals("auto")) {
+            settings().initialVersion(config.getInt(INITIAL_VERSION));
+        }
         this.story = new Story(nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(this, this::start, story, false, new Coverage());
         SimulatedEntityType.route(system().system(), this::typeOnRunningNode);

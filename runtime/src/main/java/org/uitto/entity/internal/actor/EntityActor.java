@@ -203,12 +203,19 @@ public final class EntityActor<Command> {
     }
 
     void watch(ActorRef<?> other, Optional<Object> message) {
+        var classic = Adapter.toClassic(other);
+        if (RemoteWatcher.isNeededFor(classic, system.classicSystem()) && !RemoteWatcher.canWatch(classic)) {
+            throw new UnsupportedOperationException(
+                    "Entity " + entityId + " cannot watch " + other
+                            + ", which belongs to an ask, a message adapter or a stream in another actor system."
+                            + " Watch an actor, or set pekko.remote.use-unsafe-remote-features-outside-cluster = on in both systems; see docs/guide/entities.md.");
+        }
         Optional<Object> earlier = start().watched.putIfAbsent(other, message);
         if (earlier != null && !earlier.equals(message)) {
             throw new IllegalStateException(
                     "Entity " + entityId + " already watches " + other + " with another message. Call unwatch first.");
         }
-        self().tell(new ForwardingActor.Watch(Adapter.toClassic(other), true));
+        self().tell(new ForwardingActor.Watch(classic, true));
     }
 
     void unwatch(ActorRef<?> other) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.OneForOneStrategy;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.internal.adapter.ActorAdapter;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.japi.pf.DeciderBuilder;
+import org.jspecify.annotations.Nullable;
 
 /** The Pekko actor of an {@link EntityActor}. It owns the children and the watches, and forwards all that it receives. */
 final class ForwardingActor extends AbstractActor {
@@ -22,6 +24,7 @@ final class ForwardingActor extends AbstractActor {
 
     private final Consumer<Object> mailbox;
     private final Map<ActorRef, Throwable> failures = new HashMap<>();
+    private @Nullable RemoteWatcher remote;
 
     private ForwardingActor(Consumer<Object> mailbox) {
         this.mailbox = mailbox;
@@ -48,24 +51,39 @@ final class ForwardingActor extends AbstractActor {
     public Receive createReceive() {
         return receiveBuilder()
                 .match(Watch.class, this::onWatch)
-                .match(Terminated.class, this::onTerminated)
+                .match(Terminated.class, terminated -> onTerminated(terminated.actor()))
+                .match(RemoteWatcher.Poll.class, poll -> remote().poll())
+                .match(ActorIdentity.class, RemoteWatcher::isReply, reply -> remote().onReply(reply))
                 .matchAny(mailbox::accept)
                 .build();
     }
 
+    private RemoteWatcher remote() {
+        if (remote == null) {
+            remote = new RemoteWatcher(getContext(), this::onTerminated);
+        }
+        return remote;
+    }
+
     private void onWatch(Watch watch) {
-        if (watch.isOn()) {
+        if (RemoteWatcher.isNeededFor(watch.actor(), getContext().getSystem())) {
+            if (watch.isOn()) {
+                remote().watch(watch.actor());
+            } else {
+                remote().unwatch(watch.actor());
+            }
+        } else if (watch.isOn()) {
             getContext().watch(watch.actor());
         } else if (!failures.containsKey(watch.actor())) {
             getContext().unwatch(watch.actor());
         }
     }
 
-    private void onTerminated(Terminated terminated) {
-        Throwable cause = failures.remove(terminated.actor());
+    private void onTerminated(ActorRef actor) {
+        Throwable cause = failures.remove(actor);
         mailbox.accept(
                 cause == null
-                        ? new org.apache.pekko.actor.typed.Terminated(Adapter.toTyped(terminated.actor()))
-                        : new ChildFailed(Adapter.toTyped(terminated.actor()), cause));
+                        ? new org.apache.pekko.actor.typed.Terminated(Adapter.toTyped(actor))
+                        : new ChildFailed(Adapter.toTyped(actor), cause));
     }
 }

@@ -153,7 +153,7 @@ class RemoteWatchTest {
                 Props.empty());
 
         String error = assertThrows(CompletionException.class, () -> request("watch", adapter.join()))
-                .getMessage();
+                .toString();
 
         assertTrue(error.contains("use-unsafe-remote-features-outside-cluster = on in both systems"), error);
     }

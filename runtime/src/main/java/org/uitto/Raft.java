@@ -79,7 +79,7 @@ public final class Raft implements Extension {
                 adminClient,
                 new LeaderSearch(adminClient, proxies::contactsOf),
                 new DurableMessages(system, this::proxy),
-                new BackupClusterClient(environment, hosting, adminClient, proxies::contactsOf, proxies::of));
+                new BackupClusterClient(environment, hosting, adminClient, nodes, proxies::contactsOf, proxies::of));
         NodeMonitor.start(environment, hosting, nodes, operations.balancing());
     }
 
@@ -196,6 +196,12 @@ public final class Raft implements Extension {
     @InternalApi
     public NodeEnvironment environment() {
         return environment;
+    }
+
+    /** Explains why the node at {@code contact} may not reply although its port is open. Blocks for up to a second. Not for users. */
+    @InternalApi
+    public Optional<String> misaddressing(String contact) {
+        return proxies.misaddressing(contact);
     }
 
     Proxies proxies() {

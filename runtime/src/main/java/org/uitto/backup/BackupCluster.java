@@ -31,6 +31,11 @@ public interface BackupCluster {
     /** Returns a commit index of {@code group} that covers everything acknowledged before this call. */
     CompletionStage<Long> committedIndex(GroupId group);
 
+    /** Returns those of the {@code unresponsive} addresses whose nodes the cluster has forgotten. */
+    default CompletionStage<Set<String>> forgotten(Set<String> unresponsive, Duration timeout) {
+        return CompletableFuture.completedFuture(Set.of());
+    }
+
     /** Returns the relays of durable messages; empty if the cluster has none. */
     default Optional<Relays> relays() {
         return Optional.empty();

@@ -75,6 +75,7 @@ final class BackupJob {
             }
             fullInstead.removeAll(failed.keySet());
             BackupSummary summary = writer.finish(failed.keySet());
+            unresponsive.removeAll(platform.join(backupCluster.forgotten(Set.copyOf(unresponsive), request.timeout())));
             return new BackupReport(file, Files.size(file), summary, List.copyOf(fullInstead), failed, unresponsive);
         }
     }
@@ -253,7 +254,7 @@ final class BackupJob {
         if (present.isEmpty()) {
             throw new UnusableBackupException("No node at any of " + backupCluster.contacts()
                     + " reported a replicated actor within "
-                    + backupCluster.discoveryTimeout().toMillis() + " ms (uitto.proxy.give-up-after). Are they up?");
+                    + backupCluster.discoveryTimeout().toMillis() + " ms (uitto.proxy.give-up-after). Are they up, and is uitto.system-name the name of their actor system?");
         }
         TreeSet<GroupId> groups = new TreeSet<>();
         request.actors().forEach(name -> groups.add(new GroupId(name)));

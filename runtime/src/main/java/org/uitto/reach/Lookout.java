@@ -122,6 +122,17 @@ public final class Lookout {
         return reports.isEmpty() ? "" : ". Diagnosis: " + reports;
     }
 
+    /** Explains why the node at {@code contact} does not reply although its port is open; empty if that is closed. Blocks for up to a second. */
+    public Optional<String> misaddressing(Contact contact) {
+        String called = contact.address(systemName);
+        return Optional.ofNullable(actualAddresses.get(called))
+                .map(found -> wrongAddressMessage(called, found))
+                .or(() -> connectionError(contact).isPresent()
+                        ? Optional.empty()
+                        : Optional.of("its port is open, so either it is overloaded, or its actor system is not "
+                                + called + ". Compare uitto.system-name and the host with those of the node"));
+    }
+
     private Optional<String> report(Contact contact) {
         String found = actualAddresses.get(contact.address(systemName));
         return Optional.ofNullable(

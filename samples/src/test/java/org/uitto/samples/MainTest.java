@@ -251,6 +251,18 @@ class MainTest {
     }
 
     @Test
+    void statusNamesTheActorSystemThatAnOpenPortDoesNotReplyAs(@TempDir Path folder) throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            CommandRun run = CommandRun.of("status", "--config", clientOf(silent, folder), "--timeout", "0.1");
+
+            assertEquals(1, run.exitCode());
+            assertTrue(
+                    run.out().contains("is not pekko://uitto@127.0.0.1:" + silent.getLocalPort() + ". Compare uitto.system-name"),
+                    run.out());
+        }
+    }
+
+    @Test
     void reportsAnUnresponsiveContactPoint(@TempDir Path folder) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             CommandRun run = CommandRun.of("members", "list", "--config", clientOf(silent, folder), "--timeout", "0.1");

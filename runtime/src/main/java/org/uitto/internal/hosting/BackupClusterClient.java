@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import org.uitto.internal.registry.RegistryClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     private final UittoSettings settings;
     private final LocalReplicaRunner hosting;
     private final AdminClient adminClient;
+    private final RegistryClient nodes;
     private final Relays relays;
     private final Function<GroupId, KnownAddresses> contacts;
 
@@ -59,6 +61,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
             NodeEnvironment environment,
             LocalReplicaRunner hosting,
             AdminClient adminClient,
+            RegistryClient nodes,
             Function<GroupId, KnownAddresses> contacts,
             Function<GroupId, ActorRef<Object>> proxies) {
         this.environment = environment;
@@ -66,6 +69,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
         this.settings = environment.settings();
         this.hosting = hosting;
         this.adminClient = adminClient;
+        this.nodes = nodes;
         this.contacts = contacts;
         this.relays = new RelayClient(system, proxies, settings.proxy().giveUpAfter());
     }
@@ -82,6 +86,11 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
                         members.values().stream().flatMap(known -> known.contacts().stream()))
                 .distinct()
                 .toList();
+    }
+
+    @Override
+    public CompletionStage<Set<String>> forgotten(Set<String> unresponsive, Duration timeout) {
+        return nodes.forgotten(unresponsive, timeout);
     }
 
     @Override

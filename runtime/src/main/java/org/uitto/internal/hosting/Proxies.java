@@ -66,6 +66,11 @@ public final class Proxies {
                 group, added -> new KnownAddresses(settings.contacts(), environment.registry()::contacts));
     }
 
+    /** See {@link Lookout#misaddressing}. */
+    public Optional<String> misaddressing(String contact) {
+        return reachability.flatMap(probe -> probe.misaddressing(AdminClient.parseAddress(contact)));
+    }
+
     private ActorRef<Object> newProxy(GroupId group) {
         RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf(group), reachability);
         ProxySetup setup = new ProxySetup(group.value(), replicas, settings.proxy(), environment::nanoTime, limits);

@@ -122,6 +122,21 @@ public final class RegistryClient implements ClusterNodes {
         });
     }
 
+    /** Asks the other nodes which of the {@code unresponsive} addresses belong to forgotten nodes only. */
+    public CompletionStage<Set<String>> forgotten(Set<String> unresponsive, Duration timeout) {
+        List<String> asked = allAddresses().stream()
+                .filter(address -> !unresponsive.isEmpty() && !unresponsive.contains(address))
+                .toList();
+        return reports(asked, timeout).thenApply(found -> {
+            Registry known = merged(found);
+            return known.nodes().values().stream()
+                    .map(NodeRecord::address)
+                    .filter(unresponsive::contains)
+                    .filter(address -> known.current().noneMatch(node -> node.address().equals(address)))
+                    .collect(Collectors.toSet());
+        });
+    }
+
     private List<String> knownHolders() {
         Stream<String> silent = registry.value().nodes().values().stream()
                 .filter(node -> node.isForgotten() && !node.isDisposed())

@@ -1,5 +1,8 @@
 package org.uitto.internal.repair;
 
+import org.uitto.backup.Backups;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -177,6 +180,22 @@ class NodeRegistrySimulationTest {
         cluster.join(cluster.operator().nodes().forget(n(5), TIMEOUT));
 
         assertFalse(cluster.join(nodes.possibleHolders(TIMEOUT)).contains("n5:1"));
+    }
+
+    @Test
+    void aBackupReportsASilentContactPointUntilItIsForgotten(@TempDir Path folder) {
+        cluster.run(10);
+        cluster.kill(n(5));
+        assertEquals(Set.of("n5:1"), silentDuringBackup(folder.resolve("before")));
+
+        cluster.run(120);
+
+        assertEquals(Set.of(), silentDuringBackup(folder.resolve("after")));
+    }
+
+    private Set<String> silentDuringBackup(Path file) {
+        Backups backups = cluster.startOperator(cluster.nodes()).raft().operations().backups();
+        return Set.copyOf(cluster.join(backups.make(new Backups.Wanted(List.of(), file, Optional.empty(), TIMEOUT))).silent());
     }
 
     @Test

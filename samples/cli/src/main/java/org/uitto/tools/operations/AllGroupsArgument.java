@@ -40,7 +40,7 @@ final class AllGroupsArgument extends ArrayList<String> {
         if (groups.isEmpty()) {
             err.println(
                     view.groups().isEmpty()
-                            ? "No node reported a group. Are the nodes up, and are the contact points their addresses?"
+                            ? "No node reported a group. Are the nodes up, and are the contact points their addresses? \"status\" checks that."
                             : "No group has any of " + nodes + " as a member. See \"members list\".");
             return ExitCode.FAILED;
         }

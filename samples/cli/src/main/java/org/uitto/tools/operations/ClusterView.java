@@ -245,7 +245,7 @@ record ClusterView(
             return Optional.empty();
         } else if (replies.isEmpty()) {
             return Optional.of("No replica of " + group + " responds, and neither does any node: " + unresponsive
-                    + ". Are they up, and are these their addresses?");
+                    + ". Are they up, and are these their addresses? Is uitto.system-name the name of their actor system?");
         }
         List<String> known = groups().stream().map(GroupId::value).toList();
         String missed = unresponsive.isEmpty() ? "" : " " + unresponsive + " do not respond, and may have it.";

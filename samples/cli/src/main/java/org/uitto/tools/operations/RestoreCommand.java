@@ -161,8 +161,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 Path log = restored.folders().get(restored.folders().size() - 1);
                 format.printText(
                         out,
-                        "At startup it must print \"data in " + log
-                                + "\". If it does not, stop all nodes at once: it was started from another folder, and has no data.");
+                        "The data is in " + log + ". Start the node with this directory, and check that \"status\" shows it as the leader of the restored groups.");
             }
             restored.elsewhere()
                     .forEach(

@@ -106,7 +106,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (group != null) {
             all.notFoundMessage(group).ifPresent(problems::add);
         }
-        List<String> warnings = warnings(raft.operations().certificates(), view);
+        List<String> warnings = warnings(raft, view);
         new GroupHealthChecks(view)
                 .missingVoters(raft.operations().expectedVoters())
                 .ifPresent(warnings::add);
@@ -164,12 +164,14 @@ public final class StatusCommand implements Callable<Integer> {
                 .join();
     }
 
-    /** Returns warnings about certificates: TLS failures with unresponsive nodes, and upcoming expiry. */
-    private static List<String> warnings(Certificates certificates, ClusterView view) {
+    /** Returns the known reasons why nodes do not respond, and warnings about certificates that expire. */
+    private static List<String> warnings(Raft raft, ClusterView view) {
+        Certificates certificates = raft.operations().certificates();
         List<String> warnings = new ArrayList<>();
         view.unresponsive()
                 .forEach(contact -> certificates
                         .obstacle(contact)
+.or(() -> raft.misaddressing(contact))
                         .ifPresent(reason -> warnings.add("No connection to " + contact + ": " + reason + ".")));
         warnings.addAll(certificates.notices());
         return warnings;

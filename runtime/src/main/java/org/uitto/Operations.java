@@ -18,6 +18,7 @@ import org.uitto.backup.Backups;
 import org.uitto.balance.Balancing;
 import org.uitto.balance.ClusterNodes;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.DeploymentCheck;
 import org.uitto.internal.admin.ErasureQuery;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.admin.LeadershipTransferOperation;
@@ -68,6 +69,7 @@ public final class Operations {
     private final AtomicLong watches = new AtomicLong();
     private final BackupClusterClient backupAdapter;
     private final SplitChecks splitChecks;
+    private final DeploymentCheck deployment;
 
     Operations(
             NodeEnvironment environment,
@@ -88,6 +90,7 @@ public final class Operations {
         this.search = search;
         this.messages = messages;
         this.backupAdapter = backupAdapter;
+        this.deployment = new DeploymentCheck(adminClient, backupAdapter::contactsOf);
         this.splitChecks = new SplitChecks(
                 new RemoteSplitGroups(system, adminClient, search, hosting.running(), hosting.fences()));
     }
@@ -233,6 +236,7 @@ public final class Operations {
     public CompletionStage<Readiness> readiness(Duration timeout) {
         ReadinessCheck check = new ReadinessCheck(
                 adminClient,
+                deployment,
                 backupAdapter::contactsOf,
                 node -> Optional.ofNullable(settings.members().contacts().get(node))
                         .map(Contact::toString),

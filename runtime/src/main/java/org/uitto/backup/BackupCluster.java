@@ -22,7 +22,7 @@ public interface BackupCluster {
     /** Returns how long to wait for the first reply from the cluster, which may still be starting. */
     Duration discoveryTimeout();
 
-    /** Returns the groups of the node at {@code contact}, each with the member addresses known to that node. */
+    /** Returns the groups of the node at {@code contact}, each with the member addresses known to that node. Omits those whose bootstrap waits for a member. */
     CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout);
 
     /** Returns the member addresses of {@code group} that are known to this system. */

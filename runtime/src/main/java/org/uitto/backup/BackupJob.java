@@ -252,15 +252,18 @@ final class BackupJob {
         Collection<GroupId> present = found.groups();
         unresponsive.addAll(found.silent());
         if (present.isEmpty()) {
-            throw new UnusableBackupException("No node at any of " + backupCluster.contacts()
-                    + " reported a replicated actor within "
-                    + backupCluster.discoveryTimeout().toMillis() + " ms (uitto.proxy.give-up-after). Are they up, and is uitto.system-name the name of their actor system?");
+            throw new UnusableBackupException(
+                    "No node at any of " + backupCluster.contacts()
+                            + " reported a replicated actor within "
+                            + backupCluster.discoveryTimeout().toMillis()
+                            + " ms (uitto.proxy.give-up-after). Are they up, and is uitto.system-name the name of their actor system?");
         }
         TreeSet<GroupId> groups = new TreeSet<>();
         request.actors().forEach(name -> groups.add(new GroupId(name)));
         groups.removeAll(present);
         if (!groups.isEmpty()) {
-            throw new UnusableBackupException("No node hosts " + groups + ". Known groups: " + present + ".");
+            throw new UnusableBackupException(
+                    "No node hosts " + groups + ", or not all initial members do yet. Known groups: " + present + ".");
         }
         request.actors().forEach(name -> groups.add(new GroupId(name)));
         return groups.isEmpty() ? present : groups;

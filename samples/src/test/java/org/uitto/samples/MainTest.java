@@ -257,7 +257,9 @@ class MainTest {
 
             assertEquals(1, run.exitCode());
             assertTrue(
-                    run.out().contains("is not pekko://uitto@127.0.0.1:" + silent.getLocalPort() + ". Compare uitto.system-name"),
+                    run.out()
+                            .contains("is not pekko://uitto@127.0.0.1:" + silent.getLocalPort()
+                                    + ". Compare uitto.system-name"),
                     run.out());
         }
     }

@@ -31,6 +31,7 @@ import org.uitto.role.PeerStatus;
  */
 public record ReadinessCheck(
         AdminClient adminClient,
+        DeploymentCheck deployment,
         Function<GroupId, List<String>> contacts,
         Function<NodeId, Optional<String>> configuredAddress,
         Supplier<Set<GroupId>> running,
@@ -39,14 +40,18 @@ public record ReadinessCheck(
     /** The lag that still counts as caught up: a busy group writes this many entries in a moment. */
     private static final long MAX_LAG_ENTRIES = 10_000;
 
-    /** The readiness of one replica, and whether its node is a member of the group. */
-    private record ReplicaReadiness(boolean isMember, Optional<String> obstacle) {
+    /** The readiness of one replica, and whether its node is a member of a group that can run. */
+    private record ReplicaReadiness(boolean isMember, Optional<String> obstacle, Optional<GroupId> partlyDeployed) {
         static final ReplicaReadiness READY = new ReplicaReadiness(true, Optional.empty());
+
+        ReplicaReadiness(boolean isMember, Optional<String> obstacle) {
+            this(isMember, obstacle, Optional.empty());
+        }
     }
 
     /**
-     * Checks the node, given the status of its replicas. Groups of which it is not a member are ignored, unless it is a
-     * member of none.
+     * Checks the node, given the status of its replicas. Groups of which it is not a member, and those that a rolling update
+     * is adding or removing, are ignored, unless it has no others.
      */
     public CompletionStage<List<String>> of(NodeReplicas own) {
         if (own.statuses().isEmpty() && own.unresponsive().isEmpty()) {
@@ -59,6 +64,9 @@ public record ReadinessCheck(
             List<ReplicaReadiness> results =
                     checks.stream().map(CompletableFuture::join).toList();
             boolean isMember = !own.unresponsive().isEmpty() || results.stream().anyMatch(ReplicaReadiness::isMember);
+            if (results.contains(ReplicaReadiness.READY)) {
+                results.forEach(readiness -> readiness.partlyDeployed().ifPresent(deployment::remember));
+            }
             return Stream.of(
                             own.unresponsive().stream().map(group -> group + ": its replica does not reply."),
                             results.stream()
@@ -83,19 +91,11 @@ public record ReadinessCheck(
         if (own.trouble().isPresent()) {
             return obstacle(own, own.trouble().get());
         } else if (!hasLeader || !own.configuration().isMember(own.node())) {
-            return new MemberRemovalCheck(adminClient, own, timeout)
-                    .isRemoved(contacts.apply(own.group()))
-                    .thenApply(isRemoved -> isRemoved
-                            ? notMember(own)
-                            : hasLeader
-                                    ? ReplicaReadiness.READY
-                                    : notReady(
-                                            own,
-                                            "it is "
-                                                    + own.role()
-                                                            .name()
-                                                            .toLowerCase(Locale.ROOT)
-                                                            .replace('_', '-') + " and knows no leader."));
+            CompletionStage<Boolean> isRemoved =
+                    new MemberRemovalCheck(adminClient, own, timeout).isRemoved(contacts.apply(own.group()));
+            return hasLeader
+                    ? isRemoved.thenApply(removed -> removed ? notMember(own) : ReplicaReadiness.READY)
+                    : withoutLeader(own, isRemoved);
         } else if (replica.appliedIndex() == 0 && own.lastLog().index() > 0) {
             return obstacle(own, "it is still recovering its state.");
         }
@@ -118,6 +118,24 @@ public record ReadinessCheck(
                 .handle((known, failure) -> known == null
                         ? notReady(own, "its leader " + leader + " does not reply.")
                         : seenBy(known.group(), replica));
+    }
+
+    /** Either check may wait for a node that is down, so the first one that lets the node ignore the group decides. */
+    private CompletionStage<ReplicaReadiness> withoutLeader(GroupStatus own, CompletionStage<Boolean> isRemoved) {
+        CompletableFuture<ReplicaReadiness> result = new CompletableFuture<>();
+        String role = own.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        ReplicaReadiness partlyDeployed = new ReplicaReadiness(
+                false,
+                Optional.of(own.group() + ": it knows no leader, and not all of its members run it."),
+                Optional.of(own.group()));
+        isRemoved
+                .thenApply(removed -> removed && result.complete(notMember(own)))
+                .thenAcceptBoth(
+                        deployment
+                                .isPartlyDeployed(own, timeout)
+                                .thenApply(partly -> partly && result.complete(partlyDeployed)),
+                        (removed, partly) -> result.complete(notReady(own, "it is " + role + " and knows no leader.")));
+        return result;
     }
 
     private static ReplicaReadiness seenBy(GroupStatus leader, ReplicaStatus replica) {

@@ -1,15 +1,15 @@
 package org.uitto.internal.hosting;
 
-import org.uitto.internal.registry.RegistryClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +25,8 @@ import org.uitto.backup.internal.SliceOwners;
 import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.backup.internal.source.LogTail;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.DeploymentCheck;
+import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
@@ -47,6 +49,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     private final LocalReplicaRunner hosting;
     private final AdminClient adminClient;
     private final RegistryClient nodes;
+    private final DeploymentCheck deployment;
     private final Relays relays;
     private final Function<GroupId, KnownAddresses> contacts;
 
@@ -71,6 +74,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
         this.adminClient = adminClient;
         this.nodes = nodes;
         this.contacts = contacts;
+        this.deployment = new DeploymentCheck(adminClient, this::contactsOf);
         this.relays = new RelayClient(system, proxies, settings.proxy().giveUpAfter());
     }
 
@@ -100,12 +104,22 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
 
     @Override
     public CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout) {
-        return adminClient.node(contact, timeout).thenApply(node -> {
-            Map<GroupId, Set<String>> groups = new TreeMap<>();
+        return adminClient.node(contact, timeout).thenCompose(node -> {
+            Map<GroupId, Set<String>> groups = new ConcurrentSkipListMap<>();
             node.unresponsive().forEach(group -> groups.put(group, Set.of()));
-            node.statuses().forEach(replica -> groups.put(replica.group().group(), contacts(replica.group())));
             node.statuses().forEach(replica -> learn(replica.group()));
-            return groups;
+            return CompletableFuture.allOf(node.statuses().stream()
+                            .map(ReplicaStatus::group)
+                            .map(replica -> deployment
+                                    .awaitsBootstrap(replica, timeout)
+                                    .thenAccept(hasNoData -> {
+                                        if (!hasNoData) {
+                                            groups.put(replica.group(), contacts(replica));
+                                        }
+                                    })
+                                    .toCompletableFuture())
+                            .toArray(CompletableFuture[]::new))
+                    .thenApply(done -> groups);
         });
     }
 

@@ -10,11 +10,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.DeploymentCheck;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupDirectory.Groups;
-import org.uitto.role.GroupStatus;
 
 /** Confirms, before a bootstrap, that other nodes have no log of a group, and learns which protocol version they accept for it. Uses status requests, which every release supports. Thread-safe. */
 final class GroupAbsenceCheck {
@@ -67,7 +67,8 @@ final class GroupAbsenceCheck {
 
     private CompletionStage<Boolean> isAbsentOn(String contact, Groups directory) {
         return directory.groups().contains(group)
-                ? admin.status(group, contact, false, TIMEOUT).thenApply(status -> isEmpty(status.group()))
+                ? admin.status(group, contact, false, TIMEOUT)
+                        .thenApply(status -> DeploymentCheck.isEmpty(status.group()))
                 : CompletableFuture.completedFuture(true);
     }
 
@@ -77,12 +78,6 @@ final class GroupAbsenceCheck {
                 ? CompletableFuture.completedFuture(directory.version().orElse(ProtocolVersion.FIRST))
                 : admin.status(directory.groups().get(0), contact, false, TIMEOUT)
                         .thenApply(status -> status.group().configuration().version());
-    }
-
-    private static boolean isEmpty(GroupStatus status) {
-        return status.role() != GroupStatus.Role.RECOVERING
-                && status.role() != GroupStatus.Role.HALTED
-                && status.lastLog().index() == 0;
     }
 
     private final class Node {

@@ -132,7 +132,8 @@ public final class RegistryClient implements ClusterNodes {
             return known.nodes().values().stream()
                     .map(NodeRecord::address)
                     .filter(unresponsive::contains)
-                    .filter(address -> known.current().noneMatch(node -> node.address().equals(address)))
+                    .filter(address ->
+                            known.current().noneMatch(node -> node.address().equals(address)))
                     .collect(Collectors.toSet());
         });
     }

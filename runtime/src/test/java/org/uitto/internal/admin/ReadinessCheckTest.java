@@ -109,8 +109,10 @@ class ReadinessCheckTest {
             request.reply(status(Kind.LEADER, LAST, LAST, LAST));
             return Behaviors.same();
         }));
+        AdminClient admin = new AdminClient(KIT.system(), UittoSettings.of(KIT.system()), new FixedRemoting(leader));
         return new ReadinessCheck(
-                        new AdminClient(KIT.system(), UittoSettings.of(KIT.system()), new FixedRemoting(leader)),
+                        admin,
+                        new DeploymentCheck(admin, group -> List.of()),
                         group -> List.of(),
                         node -> Optional.empty(),
                         () -> Set.of(GROUP),

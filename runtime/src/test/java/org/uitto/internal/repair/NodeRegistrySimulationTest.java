@@ -1,8 +1,5 @@
 package org.uitto.internal.repair;
 
-import org.uitto.backup.Backups;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
 import static org.uitto.internal.repair.RepairCluster.n;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +20,10 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.backup.Backups;
 import org.uitto.balance.BalancePlan.Move;
 import org.uitto.balance.NodesStatus;
 import org.uitto.internal.registry.RegistryClient;
@@ -194,8 +194,10 @@ class NodeRegistrySimulationTest {
     }
 
     private Set<String> silentDuringBackup(Path file) {
-        Backups backups = cluster.startOperator(cluster.nodes()).raft().operations().backups();
-        return Set.copyOf(cluster.join(backups.make(new Backups.Wanted(List.of(), file, Optional.empty(), TIMEOUT))).silent());
+        Backups backups =
+                cluster.startOperator(cluster.nodes()).raft().operations().backups();
+        return Set.copyOf(cluster.join(backups.make(new Backups.Wanted(List.of(), file, Optional.empty(), TIMEOUT)))
+                .silent());
     }
 
     @Test

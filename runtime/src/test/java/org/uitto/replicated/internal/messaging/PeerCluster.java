@@ -93,7 +93,7 @@ final class PeerCluster extends SimulatedCluster {
                     type.host();
                 }
             }
-            if (!machine.equals(CLIENT)) {
+            if (!machine.equals(CLIENT) && hosted.contains("solo")) {
                 process.raft().start(ReplicatedActor.of("solo", () -> peer("solo")));
             }
         });

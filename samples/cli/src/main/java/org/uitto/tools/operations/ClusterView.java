@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
+import org.uitto.backup.internal.SliceOwners;
+import org.uitto.internal.admin.DeploymentCheck;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -152,11 +154,40 @@ record ClusterView(
                 .toList();
     }
 
-    /** Returns the groups that any node reports a replica of. */
+    /** Returns the groups that any node reports a replica of, except new ones that {@linkplain #awaitedBy wait for a member}. */
     SortedSet<GroupId> groups() {
         SortedSet<GroupId> groups = new TreeSet<>(byGroup.keySet());
+        groups.removeIf(group -> !awaitedBy(group).isEmpty());
         replies.values().forEach(status -> groups.addAll(status.silent()));
         return groups;
+    }
+
+    /** Returns the nodes that serve other groups but do not run {@code group}, if no replica of it has data yet. */
+    private List<NodeId> awaitedBy(GroupId group) {
+        List<Replica> replicas = byGroup.getOrDefault(group, List.of());
+        if (!replicas.stream()
+                        .allMatch(replica ->
+                                DeploymentCheck.isEmpty(replica.status().group()))
+                || SliceOwners.typeOf(group.value())
+                        .filter(type -> !SliceOwners.firstGroupOf(type).equals(group.value()))
+                        .isPresent()) {
+            return List.of();
+        }
+        Configuration members = members(group).orElse(Configuration.UNKNOWN);
+        return unresponsiveMembers(group).stream()
+                .filter(node -> members.contactOf(node)
+                        .filter(this::hasFullyReplied)
+                        .map(contact -> replies.get(contact))
+                        .filter(status -> status.groups().stream()
+                                .anyMatch(other -> other.group().leader().isPresent()))
+                        .isPresent())
+                .toList();
+    }
+
+    private Optional<String> awaitingMessage(GroupId group) {
+        return Optional.of(awaitedBy(group))
+                .filter(nodes -> !nodes.isEmpty())
+                .map(nodes -> "Group " + group + " is new, and starts when " + nodes + " run it too.");
     }
 
     /** Returns the leader of {@code group} with the highest term. */
@@ -243,9 +274,12 @@ record ClusterView(
     Optional<String> notFoundMessage(GroupId group) {
         if (groups().contains(group)) {
             return Optional.empty();
+        } else if (byGroup.containsKey(group)) {
+            return awaitingMessage(group);
         } else if (replies.isEmpty()) {
-            return Optional.of("No replica of " + group + " responds, and neither does any node: " + unresponsive
-                    + ". Are they up, and are these their addresses? Is uitto.system-name the name of their actor system?");
+            return Optional.of(
+                    "No replica of " + group + " responds, and neither does any node: " + unresponsive
+                            + ". Are they up, and are these their addresses? Is uitto.system-name the name of their actor system?");
         }
         List<String> known = groups().stream().map(GroupId::value).toList();
         String missed = unresponsive.isEmpty() ? "" : " " + unresponsive + " do not respond, and may have it.";
@@ -296,11 +330,13 @@ record ClusterView(
         return lines;
     }
 
-    /** Returns cleanup suggestions, which do not make the cluster unhealthy. */
+    /** Returns notes and cleanup suggestions, which do not make the cluster unhealthy. */
     List<String> advice() {
-        return staleContacts.stream()
-                .map(contact -> "No node responds at " + contact
-                        + ", and no group has a member there: remove it from the contact points.")
+        return Stream.concat(
+                        byGroup.keySet().stream().flatMap(group -> awaitingMessage(group).stream()),
+                        staleContacts.stream()
+                                .map(contact -> "No node responds at " + contact
+                                        + ", and no group has a member there: remove it from the contact points."))
                 .toList();
     }
 

@@ -171,7 +171,7 @@ public final class StatusCommand implements Callable<Integer> {
         view.unresponsive()
                 .forEach(contact -> certificates
                         .obstacle(contact)
-.or(() -> raft.misaddressing(contact))
+                        .or(() -> raft.misaddressing(contact))
                         .ifPresent(reason -> warnings.add("No connection to " + contact + ": " + reason + ".")));
         warnings.addAll(certificates.notices());
         return warnings;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.NodeStatus;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
+import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -18,6 +20,7 @@ import org.uitto.log.StorageId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.role.LogStatus;
 
 class GroupHealthChecksTest {
     private static final GroupId GROUP = new GroupId("kv");
@@ -77,6 +80,49 @@ class GroupHealthChecksTest {
                 List.of("Two groups are named kv, and both accept writes: a at host:1 leads one, b at host:2 the other."
                         + " See docs/operate/runbook.md."),
                 view(leader("a", 2), leader("bac", 1)).problems());
+    }
+
+    /** Returns node a, which leads kv, and whose replica of the group "new" has no leader. */
+    private static NodeStatus withNewGroup(LogPosition last) {
+        ReplicaStatus kv = leader("a", 1).groups().get(0);
+        GroupStatus status = new GroupStatus(
+                new GroupId("new"),
+                node('a'),
+                1,
+                Role.NEWCOMER,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                new LogStatus(LogPosition.ZERO, last, 0, 0, Optional.empty(), 0, 0),
+                kv.group().disk(),
+                Configuration.of(Map.of(node('a'), Member.at("host:1"), node('b'), Member.at("host:2"))),
+                0,
+                List.of(),
+                Optional.empty(),
+                false,
+                Optional.empty());
+        return new NodeStatus(List.of(kv, new ReplicaStatus(status, 0, false, 0, "")), List.of());
+    }
+
+    @Test
+    void aNewGroupThatWaitsForAMemberIsNoProblem() {
+        ClusterView view = view(withNewGroup(LogPosition.ZERO), leader("ba", 1));
+
+        String note = "Group new is new, and starts when [b] run it too.";
+        assertEquals(List.of(), view.problems());
+        assertEquals(List.of(note), view.advice());
+        assertEquals(Optional.of(note), view.notFoundMessage(new GroupId("new")));
+    }
+
+    @Test
+    void aGroupWithDataOrAMemberWithoutGroupsIsAProblem() {
+        String problem = "Group new has no leader among the responding nodes.";
+        NodeStatus idle = new NodeStatus(List.of(), List.of());
+
+        assertTrue(view(withNewGroup(new LogPosition(1, 5)), leader("ba", 1))
+                .problems()
+                .contains(problem));
+        assertTrue(view(withNewGroup(LogPosition.ZERO), idle).problems().contains(problem));
     }
 
     @Test

@@ -1,0 +1,142 @@
+package org.uitto.replicated.internal.messaging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.replicated.internal.messaging.PeerCluster.TIMEOUT;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.backup.BackupReport;
+import org.uitto.backup.Backups;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.testkit.SimulationConfig;
+import org.uitto.testkit.World;
+
+/** Rolling updates that add and remove entity types and actors, on a simulated cluster. */
+@Tag("thorough")
+class ReleaseWithOtherTypesTest {
+    private static final SimulationConfig CONFIG =
+            PeerCluster.config("uitto { erasure.delay = 300 ms, proxy.give-up-after = 2 s }");
+
+    private final PeerCluster cluster = new PeerCluster(World.ofSeed(1), CONFIG, 3);
+
+    private void release(String... names) {
+        cluster.hosted.clear();
+        cluster.hosted.addAll(List.of(names));
+    }
+
+    private List<String> reasonsOf(NodeId node) {
+        return cluster.join(cluster.processOf(node)
+                        .orElseThrow()
+                        .raft()
+                        .operations()
+                        .readiness(Duration.ofMillis(500)))
+                .reasons();
+    }
+
+    private void awaitReady(NodeId node) {
+        long endNanos = cluster.world().nowNanos() + Duration.ofSeconds(20).toNanos();
+        List<String> reasons;
+        do {
+            cluster.world().runFor(Duration.ofMillis(200));
+            reasons = reasonsOf(node);
+        } while (!reasons.isEmpty() && cluster.world().nowNanos() < endNanos);
+        assertEquals(List.of(), reasons, node::value);
+    }
+
+    /** Restarts nodes with the current release, one at a time. The others must be ready meanwhile. */
+    private void update(int... indexes) {
+        for (int index : indexes) {
+            NodeId node = cluster.nodes().get(index);
+            cluster.faults.crash(node);
+            cluster.world().runFor(Duration.ofSeconds(3));
+            cluster.nodes().stream().filter(other -> !other.equals(node)).forEach(this::awaitReady);
+            cluster.faults.start(node);
+            cluster.nodes().forEach(this::awaitReady);
+        }
+    }
+
+    private int send(String from, String to, String text) {
+        return cluster.<Integer>retry(
+                () -> cluster.ask(from, replyTo -> new Peer.Emit(List.of(to), List.of(text), replyTo)));
+    }
+
+    @Test
+    void aReleaseAddsATypeAndAnActor(@TempDir Path folder) {
+        release("A");
+        cluster.startAll();
+        release("A", "B", "solo");
+
+        update(2, 1);
+        send("A/s", "B/r", "early");
+        BackupReport backup = cluster.join(cluster.client()
+                .operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT)));
+        assertEquals(Map.of(), backup.failed());
+        assertEquals(Set.of(), Set.copyOf(backup.silent()));
+        for (String address : List.of("B/r", "solo")) {
+            assertInstanceOf(
+                    ReplicationException.NotLeader.class,
+                    assertThrows(CompletionException.class, () -> cluster.join(cluster.ask(address, Peer.Get::new)))
+                            .getCause());
+        }
+        update(0);
+
+        send("solo", "B/r", "late");
+        cluster.awaitDelivery();
+        assertEquals(List.of("early"), cluster.linesOf("B/r").texts("received", "A/s"));
+        assertEquals(List.of("late"), cluster.linesOf("B/r").texts("received", "solo"));
+    }
+
+    @Test
+    void anUpdateIsRolledBackAndRepeatedWithoutLosingData() {
+        release("A");
+        cluster.startAll();
+        release("A", "B");
+        update(2, 1);
+        release("A");
+        update(1, 2);
+        release("A", "B");
+        update(2, 1, 0);
+        send("B/s", "A/r", "kept");
+
+        release("A");
+        update(2, 1, 0);
+        release("A", "B");
+        update(2, 1, 0);
+
+        assertEquals(List.of("kept"), cluster.linesOf("B/s").texts("sent", "A/r"));
+    }
+
+    @Test
+    void aNodeWithOnlyANewGroupOrWithoutAMajorityIsNotReady() {
+        release("A");
+        cluster.startAll();
+        NodeId last = cluster.nodes().get(2);
+        release("solo");
+        cluster.faults.crash(last);
+        cluster.faults.start(last);
+        cluster.world().runFor(Duration.ofSeconds(3));
+        assertTrue(reasonsOf(last).toString().contains("not all of its members run it"));
+
+        release("A", "solo");
+        update(2);
+        cluster.nodes().subList(0, 2).forEach(cluster.faults::crash);
+        cluster.world().runFor(Duration.ofSeconds(3));
+
+        assertFalse(reasonsOf(last).isEmpty());
+    }
+}

@@ -7,7 +7,8 @@ import org.apache.pekko.annotation.InternalApi;
 public final class SimulatedFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    SimulatedFault(String message) {
+    /** Creates a fault with a description. */
+    public SimulatedFault(String message) {
         super(message);
     }
 }

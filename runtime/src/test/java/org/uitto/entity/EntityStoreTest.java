@@ -285,6 +285,56 @@ class EntityStoreTest {
         assertEquals("one two", cluster.showOn(node, "id-3"));
     }
 
+    /** The failure outlasts several restarts, which fail to open the snapshot. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void replicasWhoseStoresHaveFailedReturnOnceTheFailureEnds(int failingCount) {
+        NotebookCluster cluster = started(true);
+        cluster.write(IDS, "one");
+        cluster.snapshot();
+        cluster.write(List.of("id-3"), "two");
+        List<NodeId> failing = cluster.nodes().subList(0, failingCount);
+        failing.forEach(
+                node -> cluster.processOf(node).orElseThrow().storeProvider().fail(TIMEOUT, 1));
+
+        cluster.snapshot();
+        cluster.world().runFor(Duration.ofSeconds(4));
+        for (NodeId node : failing) {
+            assertTrue(cluster.statusOf(node).group().trouble().orElseThrow().contains("I/O error"));
+        }
+        cluster.world().runFor(Duration.ofSeconds(12));
+
+        assertEquals(List.of(3), cluster.write(List.of("id-3"), "three"));
+        assertHealthy(cluster);
+        for (NodeId node : cluster.nodes()) {
+            assertEquals("one two three", cluster.showOn(node, "id-3"));
+            assertEquals(
+                    List.of(),
+                    cluster.join(cluster.processOf(node)
+                                    .orElseThrow()
+                                    .raft()
+                                    .operations()
+                                    .readiness(TIMEOUT))
+                            .reasons());
+        }
+    }
+
+    @Test
+    void restartsBackOffWhileOnlyTheStoreFails() {
+        NotebookCluster cluster = started(true);
+        cluster.write(IDS, "one");
+        NodeId node = cluster.follower();
+        cluster.snapshot();
+        cluster.write(IDS, "two");
+        long before = cluster.statusOf(node).group().incarnation();
+        cluster.processOf(node).orElseThrow().storeProvider().fail(Duration.ofMinutes(1), 1);
+
+        cluster.snapshot();
+        cluster.world().runFor(Duration.ofSeconds(20));
+
+        assertEquals(before + 4, cluster.statusOf(node).group().incarnation(), "after 1, 2, 4 and 8 s");
+    }
+
     @Test
     void aReplicaWithoutItsFilesServesNothingUntilItHasThoseOfAPeer() {
         NotebookCluster cluster = started(true);

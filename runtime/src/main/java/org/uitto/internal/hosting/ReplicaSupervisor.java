@@ -1,6 +1,7 @@
 package org.uitto.internal.hosting;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,22 +19,32 @@ import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.store.internal.StoreException;
 
 /**
- * Restarts a replica whose journal or snapshot store has failed. No write is retried: the replica stops, and a new one
- * recovers from durable data, as after a process restart. Restarts back off exponentially until a write succeeds.
- * Corruption is permanent, so it causes no restart and is left to the operator.
+ * Restarts a replica whose journal, snapshot store or disk store has failed. No write is retried: the replica stops, and a new one
+ * recovers from durable data, as after a process restart. Restarts back off exponentially until a write succeeds,
+ * or the replica has run for a minute. Corruption that prevents a start is permanent, so it causes no restart and is left to the operator.
  */
 final class ReplicaSupervisor {
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
+    private static final Duration BACKOFF_RESET_TIME = Duration.ofMinutes(1);
+
+    /**
+     * The delay of a group's latest restart, and the time at which that was due.
+     *
+     * @param isOfState whether the storage of the state has failed, about which a write to the log proves nothing
+     */
+    private record Backoff(Duration delay, long dueAtNanos, boolean isOfState) {}
 
     private final ActorSystem<?> system;
     private final HostedGroups hosted;
     private final NodeEnvironment environment;
     private final Consumer<ReplicaDefinition> start;
     private final Map<GroupId, ReplicaDefinition> actors = new ConcurrentHashMap<>();
-    private final Map<GroupId, Duration> backoffs = new ConcurrentHashMap<>();
+    private final Map<GroupId, Backoff> backoffs = new ConcurrentHashMap<>();
 
     /** @param start starts a replica of an actor after the previous one has terminated */
     ReplicaSupervisor(NodeEnvironment environment, HostedGroups hosted, Consumer<ReplicaDefinition> start) {
@@ -60,7 +71,7 @@ final class ReplicaSupervisor {
 
     /** Schedules the restart of a replica that terminated unexpectedly, through a failure or a remote message. */
     void onUnexpectedTermination(GroupId group) {
-        Duration backoff = nextBackoff(group);
+        Duration backoff = nextBackoff(group, false);
         logTermination("The replica of " + group, backoff);
         system.scheduler()
                 .scheduleOnce(
@@ -80,11 +91,14 @@ final class ReplicaSupervisor {
                         backoff.toSeconds());
     }
 
-    private Duration nextBackoff(GroupId group) {
-        Duration backoff = backoffs.getOrDefault(group, MIN_BACKOFF);
-        Duration next = backoff.multipliedBy(2);
-        backoffs.put(group, next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF);
-        return backoff;
+    private Duration nextBackoff(GroupId group, boolean isOfState) {
+        long nowNanos = environment.nanoTime();
+        Backoff last = backoffs.get(group);
+        Duration delay = last == null || nowNanos - last.dueAtNanos() > BACKOFF_RESET_TIME.toNanos()
+                ? MIN_BACKOFF
+                : Collections.min(List.of(last.delay().multipliedBy(2), MAX_BACKOFF));
+        backoffs.put(group, new Backoff(delay, nowNanos + delay.toNanos(), isOfState));
+        return delay;
     }
 
     /** Returns the observer for one incarnation of a replica. */
@@ -113,6 +127,7 @@ final class ReplicaSupervisor {
         private final GroupId group;
         private final int incarnation;
         private boolean hasWritten;
+        private boolean isRefused;
         private volatile boolean hasFailed;
 
         Observer(GroupId group, int incarnation) {
@@ -162,6 +177,7 @@ final class ReplicaSupervisor {
 
         @Override
         public void onRefused(String reason, Throwable cause) {
+            isRefused = true;
             hasFailed = true;
         }
 
@@ -174,17 +190,17 @@ final class ReplicaSupervisor {
         public void onDurable(Persisted persisted) {
             if (!hasWritten) {
                 hasWritten = true;
-                backoffs.remove(group);
+                backoffs.computeIfPresent(group, (same, last) -> last.isOfState() ? last : null);
             }
         }
 
         @Override
         public void onStorageFailed(Throwable cause) {
             hasFailed = true;
-            if (DamagedEvents.in(cause).isPresent() || DamagedSnapshot.isIn(cause)) {
+            if (isRefused && (DamagedEvents.in(cause).isPresent() || DamagedSnapshot.isIn(cause))) {
                 return;
             }
-            Duration backoff = nextBackoff(group);
+            Duration backoff = nextBackoff(group, cause instanceof StoreException);
             environment
                     .log()
                     .warn("The replica of {} restarts in {} s from its durable data.", group, backoff.toSeconds());

@@ -35,6 +35,12 @@ public final class LocalReplicas {
         return observer == null ? ReplicaSummary.of(group, Phase.UNAVAILABLE) : observer.summary;
     }
 
+    /** Returns whether the latest start of a replica has failed or halted. */
+    public boolean isHalted(GroupId group) {
+        Observer observer = observers.get(group);
+        return observer != null && observer.isHalted;
+    }
+
     /** Returns the last index of a replica's log when it started; 0 until it has loaded the log. */
     public long recoveredIndexOf(GroupId group) {
         Observer observer = observers.get(group);
@@ -65,6 +71,7 @@ public final class LocalReplicas {
         private long lastTerm;
         volatile ReplicaSummary summary;
         volatile long recoveredIndex;
+        volatile boolean isHalted;
         volatile boolean mayVote = true;
         volatile boolean mayHaveData = true;
         volatile int historyId = Lineage.NO_ID;
@@ -98,7 +105,13 @@ public final class LocalReplicas {
         }
 
         @Override
+        public void onRefused(String reason, Throwable cause) {
+            isHalted = true;
+        }
+
+        @Override
         public void onHalted(RoleState state, String reason, Throwable cause) {
+            isHalted = true;
             summary = ReplicaSummary.of(summary.group(), Phase.UNAVAILABLE);
         }
 

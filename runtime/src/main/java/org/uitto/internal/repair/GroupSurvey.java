@@ -20,6 +20,9 @@ final class GroupSurvey {
     /** The nodes whose replica is running, members or not. */
     final Set<NodeId> hosts = new HashSet<>();
 
+    /** The nodes whose replica has halted or is loading its log, members or not. */
+    final Set<NodeId> unavailable = new HashSet<>();
+
     Optional<NodeId> leader = Optional.empty();
 
     /** The leader's configuration. */
@@ -46,6 +49,8 @@ final class GroupSurvey {
         mayHaveLog |= replica.phase() == Phase.HAS_LOG || replica.phase() == Phase.UNAVAILABLE;
         if (replica.phase() == Phase.HAS_LOG || replica.phase() == Phase.EMPTY) {
             hosts.add(node);
+        } else if (replica.phase() == Phase.UNAVAILABLE) {
+            unavailable.add(node);
         }
         if (replica.led().isPresent() && replica.term() > term) {
             term = replica.term();
@@ -57,6 +62,10 @@ final class GroupSurvey {
     /** Returns the voters after a change in progress. */
     SortedSet<NodeId> voters() {
         return configuration.target().isEmpty() ? configuration.voters() : configuration.target();
+    }
+
+    boolean hasUnavailableVoter(NodeId node) {
+        return unavailable.contains(node) && voters().contains(node);
     }
 
     boolean isChanging() {

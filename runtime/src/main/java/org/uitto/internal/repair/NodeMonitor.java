@@ -156,7 +156,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
         registry.publish(own.status(registry.value(), own.responsive()));
     }
 
-    /** A capacity check that takes longer than a round, as on a hanging disk, counts as failed. */
+    /** A capacity check that takes longer than a round, as on a hanging disk, counts as failed. So does one of a node with a halted replica. */
     private void updateState(List<ReplicaSummary> replicas) {
         boolean isEnabled = settings.repair().isEnabled();
         long startedAtMillis =
@@ -168,8 +168,9 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
                         replica.term(),
                         replica.led().toString()))
                 .reduce(0, (all, one) -> 31 * all + one);
-        state = new NodeState(
-                startedAtMillis, isEnabled, registry.replicas().mayVote(), capacityCheck.getNow(false), hash);
+        boolean hasCapacity = capacityCheck.getNow(false)
+                && replicas.stream().map(ReplicaSummary::group).noneMatch(registry.replicas()::isHalted);
+        state = new NodeState(startedAtMillis, isEnabled, registry.replicas().mayVote(), hasCapacity, hash);
         if (isEnabled && capacityCheck.isDone()) {
             capacityCheck = CompletableFuture.supplyAsync(
                             environment::hasCapacity,

@@ -69,6 +69,14 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
         if (!starting.isEmpty()) {
             return Plan.none(State.WAITING, "Nodes " + named(starting) + " have only just started or returned.");
         }
+        Set<NodeId> unhealthy =
+                nodesThat(node -> groups.stream().anyMatch(group -> group.hasUnavailableVoter(node.id())));
+        if (!unhealthy.isEmpty()) {
+            return Plan.none(
+                    State.WAITING,
+                    "Nodes " + named(unhealthy) + " have voting replicas that have halted or are still loading."
+                            + " Run \"status\" for the cause, or replace the nodes with \"balance --without\".");
+        }
         return busy.isEmpty()
                 ? balance()
                 : Plan.none(
@@ -98,7 +106,7 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
                         ? "Node " + silent + " is lost, and " + named(leaderless)
                                 + " have no leader. Start it or, if a majority is gone, see \"recover\"."
                         : "No node can take the replicas of " + named(affected) + " from the lost node " + silent
-                                + ". Add a node that runs these groups, has uitto.auto-balance.enabled, and has free memory and disk space.");
+                                + ". Add a node that runs these groups, has uitto.auto-balance.enabled, and has free memory and disk space and no halted replica.");
     }
 
     private Plan balance() {

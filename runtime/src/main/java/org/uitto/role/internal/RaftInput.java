@@ -153,8 +153,12 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      */
     record ReplaceState(SnapshotInfo snapshot, NodeId source) implements RaftInput {}
 
-    /** The state machine has failed on this node, so the replica must halt. */
-    record StateMachineFailed(String reason) implements RaftInput {}
+    /**
+     * The state machine has failed on this node, so the replica must halt.
+     *
+     * @param storageFailure the cause, if it is a failed disk operation, which may succeed after a restart
+     */
+    record StateMachineFailed(String reason, Optional<Throwable> storageFailure) implements RaftInput {}
 
     /**
      * Compacts the log beyond what {@code uitto.snapshot.retained-log-bytes} would keep, and deletes the compacted

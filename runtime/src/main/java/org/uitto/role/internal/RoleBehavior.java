@@ -308,7 +308,12 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     private Behavior<RaftInput> onStateMachineFailed(StateMachineFailed failed) {
-        return node.halt(state, failed.reason(), new IllegalStateException(failed.reason()));
+        Behavior<RaftInput> halted = node.halt(
+                state,
+                failed.reason(),
+                failed.storageFailure().orElseGet(() -> new IllegalStateException(failed.reason())));
+        failed.storageFailure().ifPresent(node::storageFailed);
+        return halted;
     }
 
     private Behavior<RaftInput> onGetStatus(GetStatus request) {

@@ -268,7 +268,7 @@ final class RoleContext {
         return Halted.behavior(status(state, GroupStatus.Role.HALTED, Optional.of(reason)));
     }
 
-    /** Notifies the observer that the replica has halted because its log failed. */
+    /** Notifies the observer that the replica has halted because its storage failed. */
     void storageFailed(Throwable cause) {
         setup.observer().onStorageFailed(cause);
     }

@@ -42,8 +42,8 @@ public interface RoleObserver {
     default void onHalted(RoleState state, String reason, Throwable cause) {}
 
     /**
-     * Called after {@link #onHalted} or {@link #onRefused} if the cause was a failure of the journal or the snapshot
-     * store. It is unknown how much of the last write is durable until a restart recovers the log.
+     * Called after {@link #onHalted} or {@link #onRefused} if the cause was a failure of the journal, the snapshot
+     * store or the disk store. It is unknown how much of the last write is durable until a restart recovers the log.
      */
     default void onStorageFailed(Throwable cause) {}
 

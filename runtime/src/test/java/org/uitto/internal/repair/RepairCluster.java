@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.util.ByteString;
 import org.uitto.Counter;
 import org.uitto.Operations;
 import org.uitto.Raft;
@@ -29,10 +30,14 @@ import org.uitto.internal.settings.RepairSettings;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
+import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.platform.Platform;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.World;
@@ -136,6 +141,16 @@ final class RepairCluster extends SimulatedCluster {
 
     void kill(NodeId node) {
         world().node(node).kill();
+    }
+
+    /** Starts {@code node} without checks, and passes one of its replicas a snapshot that no restart would make readable. */
+    void startWithHaltedReplica(NodeId node, GroupId group) {
+        isChecking = false;
+        start(node);
+        run(2);
+        isChecking = true;
+        SnapshotBytes unreadable = new SnapshotBytes.Held(ByteString.fromArray(new byte[] {99, 1, 2}));
+        tell(node, group, new ReplicaInput.FromRaft(new SnapshotRestored(new LogPosition(1, 9), unreadable)));
     }
 
     void wipe(NodeId node) {

@@ -112,6 +112,30 @@ class RepairSimulationTest {
 
     @Tag("thorough")
     @Test
+    void aNodeWithAHaltedReplicaIsReportedAndReceivesNoReplicas() {
+        RepairCluster cluster = RepairCluster.of(6, 4, 4);
+        List.of(n(1), n(2), n(3)).forEach(cluster::start);
+        cluster.startLoad();
+        cluster.awaitBalanced();
+
+        cluster.world().disks().of(n(2)).failWrites(true);
+        cluster.await(() -> cluster.isIn(State.STOPPED, "[n2] have voting replicas that have halted"));
+        cluster.world().disks().of(n(2)).failWrites(false);
+        cluster.awaitBalanced();
+
+        cluster.startWithHaltedReplica(n(4), cluster.groups.get(0));
+        cluster.run(30);
+        assertTrue(cluster.isIn(State.IDLE, ""), cluster.status()::toString);
+        assertEquals(0, cluster.replicasOn(n(4)));
+
+        cluster.kill(n(4));
+        cluster.start(n(4));
+        cluster.awaitBalanced();
+        cluster.verify(false);
+    }
+
+    @Tag("thorough")
+    @Test
     void stopsWithoutCapacityAndResumesAfterACrashOfTheCoordinator() {
         RepairCluster cluster = RepairCluster.balanced(5, 5);
         cluster.full.addAll(cluster.nodes());

@@ -362,7 +362,7 @@ class NodeTest {
     @DisplayName("C26 a failed state machine halts its node")
     void failedStateMachineHaltsItsNode() {
         try (NodeFixture fixture = leading()) {
-            fixture.node().tell(new StateMachineFailed("no class for that event"));
+            fixture.node().tell(new StateMachineFailed("no class for that event", Optional.empty()));
 
             fixture.stateMachine.expectMessage(TIMEOUT, new LeaderChanged(1, Optional.empty()));
             fixture.stateMachine.expectMessage(TIMEOUT, new ParticipationEnded("no class for that event"));

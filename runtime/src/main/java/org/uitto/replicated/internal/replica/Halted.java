@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
+import org.uitto.role.internal.StateMachineNotification.LogRecovered;
 import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.role.internal.StateMachineNotification.StateReplaced;
@@ -38,6 +39,13 @@ final class Halted<Command, Event, State> extends Replica<Command, Event, State>
     @Override
     public Behavior<ReplicaInput> onParticipationEnded(ParticipationEnded ended) {
         return this; // Raft has halted at the request of this replica.
+    }
+
+    /** Raft has ignored a failure that was reported while it loaded its log. */
+    @Override
+    public Behavior<ReplicaInput> onLogRecovered(LogRecovered recovered) {
+        Optional.ofNullable(replica.failure).ifPresent(replica.raft::tell);
+        return this;
     }
 
     @Override

@@ -1,8 +1,12 @@
 package org.uitto.replicated.internal.replica;
 
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -62,6 +66,8 @@ import org.uitto.store.internal.StoreException;
  */
 public abstract sealed class Replica<Command, Event, State> extends AbstractBehavior<ReplicaInput>
         implements StateMachineNotification.Handler<Behavior<ReplicaInput>> permits AwaitingState, Applying, Halted {
+    private static final int MAX_CAUSES = 100;
+
     final ReplicaContext<Command, Event, State> replica;
 
     Replica(ReplicaContext<Command, Event, State> replica) {
@@ -252,15 +258,28 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     final Replica<Command, Event, State> fail(String subject, String action, Throwable cause) {
         String reason = subject + " cannot be " + action + " on this node: "
                 + (cause instanceof CodecException ? cause.getMessage() : cause)
-                + ". Is a class missing or not registered here, or does the event handler depend on more than its"
-                + " arguments?";
+                + (isStorageFailure(cause)
+                        ? ""
+                        : ". Is a class missing or not registered here, or does the event handler depend on more than its"
+                                + " arguments?");
         return fail(reason, cause);
     }
 
     final Replica<Command, Event, State> fail(String reason, Throwable cause) {
         getContext().getLog().error(reason, cause);
-        replica.raft.tell(new StateMachineFailed(reason));
+        replica.failure = new StateMachineFailed(
+                reason, Optional.of(cause).filter(Replica::isStorageFailure).map(StoreException::of));
+        replica.raft.tell(replica.failure);
         return halt(false);
+    }
+
+    /** Other subclasses of {@link IOException} do not count, because serializers throw them for data that they can never read. */
+    private static boolean isStorageFailure(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof StoreException
+                        || cause instanceof FileSystemException
+                        || cause.getClass() == IOException.class);
     }
 
     @Override

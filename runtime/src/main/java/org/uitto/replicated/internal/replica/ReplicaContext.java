@@ -74,6 +74,9 @@ final class ReplicaContext<Command, Event, State> {
     @Nullable
     StoreException storeFailure;
 
+    /** The reason why this replica has told Raft to halt, if it has. */
+    RaftInput.@Nullable StateMachineFailed failure;
+
     /** The highest index that was applied. A repair may restore an earlier state, which must not be read. */
     long highestIndex;
 

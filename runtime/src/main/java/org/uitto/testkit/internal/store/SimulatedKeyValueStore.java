@@ -152,6 +152,7 @@ final class SimulatedKeyValueStore implements KeyValueStore {
             } else if (isCorrupt.getAsBoolean()) {
                 throw new StoreException(StoreException.Kind.CORRUPT, "A block has a wrong checksum", null);
             }
+            provider.requireWorking();
             return contents;
         }
 

@@ -11,6 +11,7 @@ import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.StoreFiles;
 import org.uitto.store.internal.StoreProvider;
 import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.SimulatedFault;
 import org.uitto.testkit.SimulatedNode;
 import org.uitto.testkit.World;
 
@@ -32,6 +33,9 @@ public final class SimulatedStoreProvider implements StoreProvider {
     /** False while an invariant inspects a store. */
     private boolean isInTask;
 
+    private long failsUntilNanos = Long.MIN_VALUE;
+    private double failureChance;
+
     /** Creates the stores of the process that {@code node} runs now. */
     public SimulatedStoreProvider(World world, SimulatedNode node) {
         this.world = world;
@@ -48,6 +52,13 @@ public final class SimulatedStoreProvider implements StoreProvider {
         openStores.forEach(store -> store.corruptWhile(() -> isInTask && world.nowNanos() < endNanos));
     }
 
+    /** Makes each read, write and opening of a store fail with {@code chance} for {@code period}. The journal keeps working. */
+    public void fail(Duration period, double chance) {
+        world.trace().add("failing stores of " + node.id());
+        failsUntilNanos = world.nowNanos() + period.toNanos();
+        failureChance = chance;
+    }
+
     @Override
     public KeyValueStore create(String group) {
         return open(group, "", List.of());
@@ -55,6 +66,7 @@ public final class SimulatedStoreProvider implements StoreProvider {
 
     @Override
     public KeyValueStore open(String group, String folder, List<StoreFile> files) {
+        requireWorking();
         SimulatedKeyValueStore store = new SimulatedKeyValueStore(this);
         files.forEach(file -> store.load(folder, file));
         openStores.add(store);
@@ -65,10 +77,21 @@ public final class SimulatedStoreProvider implements StoreProvider {
         openStores.remove(store);
     }
 
-    void requireWritable() {
-        if (world.disks().of(node.id()).rejectsWrites()) {
-            throw new StoreException(StoreException.Kind.IO, "The simulated disk rejects writes", null);
+    void requireWorking() {
+        if (isInTask && world.nowNanos() < failsUntilNanos && random.chance(failureChance)) {
+            throw ioError("The simulated store has an I/O error");
         }
+    }
+
+    void requireWritable() {
+        requireWorking();
+        if (world.disks().of(node.id()).rejectsWrites()) {
+            throw ioError("The simulated disk rejects writes");
+        }
+    }
+
+    private static StoreException ioError(String message) {
+        return new StoreException(StoreException.Kind.IO, message, new SimulatedFault(message));
     }
 
     @Override

@@ -7,6 +7,8 @@ import static org.uitto.replicated.internal.replica.ReplicaHarness.TIMEOUT;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +33,9 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
+import org.uitto.role.internal.RaftInput.StateMachineFailed;
 import org.uitto.role.internal.StateMachineNotification;
+import org.uitto.role.internal.StateMachineNotification.LogRecovered;
 import org.uitto.role.internal.StateMachineNotification.SnapshotEnded;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 
@@ -235,9 +239,40 @@ class ReplicaSnapshotTest {
         harness.notices.tell(new SnapshotRestored(
                 new LogPosition(0, 9), new SnapshotBytes.Held(ByteString.fromArray(new byte[] {99, 1, 2}))));
 
-        assertTrue(harness.raft
-                .expectMessageClass(org.uitto.role.internal.RaftInput.StateMachineFailed.class, TIMEOUT)
-                .reason()
-                .contains("The snapshot of the state after index 9"));
+        StateMachineFailed failed = harness.raft.expectMessageClass(StateMachineFailed.class, TIMEOUT);
+        assertTrue(failed.reason().contains("The snapshot of the state after index 9"));
+        assertEquals(Optional.empty(), failed.storageFailure());
+    }
+
+    @Test
+    void aFailedReadOfASnapshotIsAStorageFailureAndIsRepeatedForARaftActorThatWasLoading() {
+        harness.notices.tell(new SnapshotRestored(new LogPosition(0, 9), new SnapshotBytes() {
+            @Override
+            public long lengthBytes() {
+                return 100;
+            }
+
+            @Override
+            public InputStream from(long offset) {
+                return new InputStream() {
+                    @Override
+                    public int read() throws IOException {
+                        throw new IOException("Too many open files");
+                    }
+
+                    @Override
+                    public int read(byte[] target, int start, int count) throws IOException {
+                        return read();
+                    }
+                };
+            }
+        }));
+
+        StateMachineFailed failed = harness.raft.expectMessageClass(StateMachineFailed.class, TIMEOUT);
+        assertTrue(failed.storageFailure().isPresent());
+        assertTrue(failed.reason().endsWith("Too many open files"), failed.reason());
+
+        harness.notices.tell(new LogRecovered(new LogPosition(0, 9)));
+        harness.raft.expectMessage(TIMEOUT, failed);
     }
 }

@@ -19,6 +19,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 import org.uitto.role.internal.RoleObserver;
+import org.uitto.testkit.SimulatedFault;
 import org.uitto.testkit.World;
 
 /**
@@ -267,7 +268,9 @@ final class OperatorInvariants {
 
             @Override
             public void onHalted(RoleState state, String reason, Throwable cause) {
-                halted(node, group, reason);
+                if (!(cause.getCause() instanceof SimulatedFault)) {
+                    halted(node, group, reason);
+                }
             }
         };
     }

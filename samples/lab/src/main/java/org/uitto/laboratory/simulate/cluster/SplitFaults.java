@@ -40,6 +40,8 @@ final class SplitFaults {
         STALLED_DISK,
         LOST_DISK,
         CORRUPT_STORE,
+        /** A period of I/O errors in the disk store of one node, or of all. */
+        FAILING_STORE,
         SNAPSHOT,
         BACKUP,
         ERASURE,
@@ -144,6 +146,7 @@ final class SplitFaults {
                 cluster.processOf(losesDisk)
                         .filter(process -> cluster.setup().members().size() > 1)
                         .ifPresent(process -> process.storeProvider().corrupt(duration()));
+            case FAILING_STORE -> failStores(random.chance(0.3) ? machines : List.of(node));
             case SNAPSHOT ->
                 machines.forEach(each -> cluster.tell(each, group.id(), new ReplicaInput.TakeSnapshot(ignored())));
             case LEADER_TRANSFER -> cluster.faults().handOver();
@@ -177,6 +180,13 @@ final class SplitFaults {
                         random.below(machines.size()),
                         duration(),
                         extent));
+    }
+
+    private void failStores(List<NodeId> nodes) {
+        Duration period = duration();
+        double chance = pick(List.of(0.1, 1.0));
+        nodes.forEach(node -> cluster.processOf(node)
+                .ifPresent(process -> process.storeProvider().fail(period, chance)));
     }
 
     private <T> ActorRef<T> ignored() {
@@ -231,6 +241,8 @@ final class SplitFaults {
     void heal() {
         isActive = false;
         cluster.faults().healAll();
+        machines.forEach(node -> cluster.processOf(node)
+                .ifPresent(process -> process.storeProvider().fail(Duration.ZERO, 0)));
         usualConditions = GOOD_CONDITIONS;
         world.network().conditions(usualConditions);
     }

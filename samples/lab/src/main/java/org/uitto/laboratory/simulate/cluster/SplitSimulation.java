@@ -8,10 +8,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.uitto.Readiness;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Split;
 import org.uitto.log.Configuration;
+import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
@@ -82,6 +84,10 @@ final class SplitSimulation {
                 () -> invariants.layout().pending().isEmpty());
         await("Requests have no outcome", clients::isIdle);
         await("The replicas did not converge", this::hasConverged);
+        cluster.await(
+                "A member did not become ready without faults",
+                () -> reasonsNotReady().isEmpty(),
+                this::reasonsNotReady);
         if (invariants.layout().splits().stream().noneMatch(Split::isEffective)) {
             split(1, true);
         }
@@ -135,6 +141,24 @@ final class SplitSimulation {
                 ? (HashChain.KEY.sliceOf(id) + random.below(3) / 2) % EntityTypeKey.SLICES
                 : random.below(EntityTypeKey.SLICES);
         return groups.stream().anyMatch(group -> group.minSlice() == slice) ? chooseSlice() : slice;
+    }
+
+    /** Runs the readiness check on each node that is a member of an owner. */
+    private List<String> reasonsNotReady() {
+        return invariants.groups().stream()
+                .filter(group -> !group.slices().isEmpty())
+                .flatMap(group -> group.raft().committedConfiguration().members().keySet().stream())
+                .distinct()
+                .toList()
+                .stream()
+                .flatMap(node -> readinessOf(node).reasons().stream().map(reason -> node + ": " + reason))
+                .toList();
+    }
+
+    private Readiness readinessOf(NodeId node) {
+        return cluster.processOf(node)
+                .map(process -> cluster.join(process.raft().operations().readiness(Duration.ofSeconds(1))))
+                .orElse(new Readiness(List.of("It is down.")));
     }
 
     /** Returns whether each owner has a leader and settled members, all of which have applied the committed log. */

@@ -58,7 +58,7 @@ public final class SimulatedSystem {
         system.tell(new Spawn<>(name, behavior, started, alive));
     }
 
-    static SimulatedSystem boot(World world, SimulationConfig config) {
+    static SimulatedSystem boot(World world, SimulationConfig config, String name) {
         ActorSystemSetup setup = ActorSystemSetup.create(
                 BootstrapSetup.create().withConfig(config.config()).withClassloader(config.loader()),
                 new WorldSetup(world));
@@ -66,7 +66,7 @@ public final class SimulatedSystem {
         try {
             ActorSystem<Spawn<?>> system = BlockContext.withBlockContext(
                     new DrainingBlockContext(world),
-                    () -> ActorSystem.create(LogSilencer.behavior(guardian()), "simulation", setup));
+                    () -> ActorSystem.create(LogSilencer.behavior(guardian()), name, setup));
             Adapter.toClassic(system).eventStream().subscribe(new ActorFailureDetector(world), Logging.Error.class);
             world.drain();
             return new SimulatedSystem(system);

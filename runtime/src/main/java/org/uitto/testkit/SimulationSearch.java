@@ -168,12 +168,19 @@ public final class SimulationSearch {
      */
     public static Result runOperators(Plan plan, Duration every, Consumer<Result> progress)
             throws InterruptedException {
-        return new SimulationSearch(plan, new UnshrunkTarget(Simulations.get()::runOperators)).run(every, progress);
+        return run(plan, Simulations.get()::runOperators, every, progress);
     }
 
     /** Searches the split simulation, in which entity groups split while clients use them. */
     public static Result runSplits(Plan plan, Duration every, Consumer<Result> progress) throws InterruptedException {
-        return new SimulationSearch(plan, new UnshrunkTarget(Simulations.get()::runSplits)).run(every, progress);
+        return run(plan, Simulations.get()::runSplits, every, progress);
+    }
+
+    /** Searches a simulation that runs one seed at each call, and throws a {@link SimulationFailure} if it fails. */
+    public static Result run(
+            Plan plan, LongFunction<RaftSimulation.Report> simulation, Duration every, Consumer<Result> progress)
+            throws InterruptedException {
+        return new SimulationSearch(plan, new UnshrunkTarget(simulation)).run(every, progress);
     }
 
     static Result run(Plan plan, InjectedBug bug, Duration every, Consumer<Result> progress)

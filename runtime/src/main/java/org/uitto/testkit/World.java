@@ -112,7 +112,9 @@ public final class World {
     /** Starts an actor system in this world, without advancing time. */
     public SimulatedSystem boot(SimulationConfig config) {
         requireOwnThread();
-        SimulatedSystem system = SimulatedSystem.boot(this, config);
+        // With equal names, a system would resolve a serialized reference of another system to one of its own actors.
+        String name = systems.isEmpty() ? "simulation" : "simulation-" + (systems.size() + 1);
+        SimulatedSystem system = SimulatedSystem.boot(this, config, name);
         systems.add(system);
         throwIfFailed();
         return system;

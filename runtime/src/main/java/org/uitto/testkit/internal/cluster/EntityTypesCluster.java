@@ -33,14 +33,18 @@ import org.uitto.testkit.internal.support.InjectedBug;
 
 /** A simulated cluster whose nodes host an application's entity types, and one client. */
 public class EntityTypesCluster extends SimulatedCluster {
-    private static final NodeId CLIENT = new NodeId("client");
+    /** The machine of the client. */
+    public static final NodeId CLIENT = new NodeId("client");
+
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
     private static final String INITIAL_VERSION = "uitto.raft.initial-protocol-version";
 
-    private final List<? extends Entity<?, ?>> entities;
+    private final Function<ActorSystem<?>, List<? extends Entity<?, ?>>> factory;
+    private final Map<SimulatedSystem, List<? extends Entity<?, ?>>> entities = new HashMap<>();
     private final Map<NodeId, Map<String, SimulatedEntityType<?>>> types = new HashMap<>();
     private final Story story;
     private final FaultInjector faults;
+    private boolean checksLogs = true;
 
     /** Starts the nodes and the client, so an overriding method must not depend on a subclass's constructor. */
     @SuppressWarnings("this-escape")
@@ -64,8 +68,7 @@ public class EntityTypesCluster extends SimulatedCluster {
         }
         this.story = new Story(nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(this, this::start, story, false, new Coverage());
-        SimulatedEntityType.route(system().system(), this::typeOnRunningNode);
-        this.entities = entities.apply(system().system());
+        this.factory = entities;
         nodes().forEach(this::start);
         start(CLIENT);
         world.runUntil(() -> types.size() > nodeCount, REPLY_TIMEOUT);
@@ -87,11 +90,15 @@ public class EntityTypesCluster extends SimulatedCluster {
     }
 
     private void start(NodeId machine) {
+        List<? extends Entity<?, ?>> hosted = entities.computeIfAbsent(systemOf(machine), added -> {
+            SimulatedEntityType.route(added.system(), this::typeOnRunningNode);
+            return factory.apply(added.system());
+        });
         settings().configure(machine, nodes());
         startProcess(machine, process -> {
             Map<String, SimulatedEntityType<?>> own = new TreeMap<>();
             types.put(machine, own);
-            for (Entity<?, ?> entity : entities) {
+            for (Entity<?, ?> entity : hosted) {
                 SimulatedEntityType<?> type = new SimulatedEntityType<>(process.raft(), entity);
                 own.put(type.typeKey().name(), type);
             }
@@ -99,6 +106,18 @@ public class EntityTypesCluster extends SimulatedCluster {
                 own.values().forEach(SimulatedEntityType::host);
             }
         });
+    }
+
+    /** Kills the process of a node or of the client, if it runs, and starts another. */
+    public void restart(NodeId machine) {
+        world().node(machine).kill();
+        start(machine);
+        world().runFor(Duration.ZERO);
+    }
+
+    /** Ends the checks that assume one log for each group, before a restore. Applies to the nodes that start from now on. */
+    public void stopCheckingLogs() {
+        checksLogs = false;
     }
 
     /** Returns a type as the node of the current step has it; between steps, as the client has it. */
@@ -126,6 +145,9 @@ public class EntityTypesCluster extends SimulatedCluster {
 
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId group) {
+        if (!checksLogs) {
+            return observe(process, group, Optional.empty(), List.of());
+        }
         RaftInvariants invariants =
                 Objects.requireNonNullElseGet(checkedGroups().get(group), () -> check(group, nodes()));
         return observe(

@@ -39,6 +39,7 @@ public class SimulatedCluster {
     private final SimulatedSystem system;
     private final List<NodeId> nodes;
     private final ClusterSettings settings;
+    private final Map<NodeId, SimulatedSystem> updatedSystems = new HashMap<>();
     private final Map<NodeId, SimulatedProcess> processes = new HashMap<>();
     private final Map<GroupId, Map<NodeId, ObservedReplica>> replicas = new HashMap<>();
     private final Map<GroupId, RaftInvariants> checkedGroups = new TreeMap<>();
@@ -86,6 +87,16 @@ public class SimulatedCluster {
 
     public final SimulatedSystem system() {
         return system;
+    }
+
+    /** Returns the actor system in which the next process of {@code machine} runs. */
+    public final SimulatedSystem systemOf(NodeId machine) {
+        return updatedSystems.getOrDefault(machine, system);
+    }
+
+    /** Makes the later processes of {@code machine} run in another actor system, whose serializers may know other classes. */
+    public final void update(NodeId machine, SimulatedSystem next) {
+        updatedSystems.put(machine, next);
     }
 
     public final ClusterSettings settings() {

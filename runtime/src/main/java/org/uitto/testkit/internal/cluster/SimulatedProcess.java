@@ -51,6 +51,7 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
 
     private final Map<GroupId, SnapshotFolders> folders = new HashMap<>();
     private final SimulatedCluster cluster;
+    private final ActorSystem<?> system;
     private final SimulatedNode node;
     private final int incarnation;
     private final UittoSettings settings;
@@ -66,11 +67,11 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     /** Starts {@code node}, without any production code yet. */
     SimulatedProcess(SimulatedCluster cluster, SimulatedNode node, UittoSettings settings) {
         this.cluster = cluster;
+        this.system = cluster.systemOf(node.id()).system();
         this.node = node;
         this.settings = settings;
         this.registry = new NodeRegistry(settings);
-        ExtendedActorSystem classic =
-                (ExtendedActorSystem) Adapter.toClassic(cluster.system().system());
+        ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
         this.root = spawnBelow(classic.guardian(), rootBehavior(), node.begin(), Props.empty());
         this.incarnation = node.incarnationNumber();
         this.clock = new ClusterClock(() -> cluster.millisOf(node.id()), node.clock());
@@ -142,7 +143,7 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
 
     @Override
     public ActorSystem<?> system() {
-        return cluster.system().system();
+        return system;
     }
 
     @Override

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.uitto.laboratory.simulate.program.ProgramSimulation;
 import org.uitto.testkit.ClientHistory;
 import org.uitto.testkit.ProtocolTraceRun;
 import org.uitto.testkit.SimulationFailure;
@@ -93,6 +94,13 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " each slice has exactly one owner, and commands take effect once and in order.")
     private boolean splits;
 
+    @Option(
+            names = "--programs",
+            description =
+                    "Generates the entity, its limits and concurrent operations from each seed, and compares every reply,"
+                            + " state and event with a reference model.")
+    private boolean programs;
+
     @ArgGroup(exclusive = false)
     private @Nullable ScaleOptions scale;
 
@@ -141,7 +149,7 @@ public final class SimulateCommand implements Callable<Integer> {
         Path historyFile = history;
         ScaleOptions large = scale;
         if (large != null) {
-            if (extent != null || entities || operators || splits || traceFile != null || historyFile != null) {
+            if (extent != null || !workloads().isEmpty() || traceFile != null || historyFile != null) {
                 throw new ParameterException(
                         spec.commandLine(),
                         "--scale is a single run. It takes only --nodes, --groups, --seed and --json.");
@@ -167,10 +175,10 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private void checkRecording() {
         boolean tooFewOrMany = events < ProtocolTraceRun.MIN_EVENTS || events > ProtocolTraceRun.MAX_EVENTS;
-        if (extent != null || entities || operators || splits || firstSeed() < 1 || tooFewOrMany || operations < 1) {
+        if (extent != null || !workloads().isEmpty() || firstSeed() < 1 || tooFewOrMany || operations < 1) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--trace and --history need a single seed greater than 0, and cannot be combined with --entities, --operators or --splits; --events must be from "
+                    "--trace and --history need a single seed greater than 0, and cannot be combined with --entities, --operators, --splits or --programs; --events must be from "
                             + ProtocolTraceRun.MIN_EVENTS + " to " + ProtocolTraceRun.MAX_EVENTS
                             + ", and --operations more than 0.");
         }
@@ -195,7 +203,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int search(SimulationSearch.Plan plan) throws InterruptedException, JsonProcessingException {
         PrintWriter out = spec.commandLine().getOut();
-        SearchReport text = new SearchReport(plan, replayPrefix(), !operators && !splits);
+        SearchReport text = new SearchReport(plan, replayPrefix(), !operators && !splits && !programs);
         Consumer<SimulationSearch.Result> progress = soFar -> {
             if (!json) {
                 out.println(text.progress(soFar));
@@ -220,6 +228,8 @@ public final class SimulateCommand implements Callable<Integer> {
             return SimulationSearch.runOperators(plan, PROGRESS_INTERVAL, progress);
         } else if (splits) {
             return SimulationSearch.runSplits(plan, PROGRESS_INTERVAL, progress);
+        } else if (programs) {
+            return SimulationSearch.run(plan, ProgramSimulation::run, PROGRESS_INTERVAL, progress);
         } else if (entities) {
             return SimulationSearch.run(
                     plan,
@@ -240,8 +250,18 @@ public final class SimulateCommand implements Callable<Integer> {
 
     /** Returns the command that replays a seed, without the seed's number. */
     private String replayPrefix() {
-        return "simulate " + (operators ? "--operators " : splits ? "--splits " : entities ? "--entities " : "")
-                + "--seed ";
+        return "simulate " + workloads().stream().map(flag -> flag + " ").collect(Collectors.joining()) + "--seed ";
+    }
+
+    /** Returns the given flags that select a workload. */
+    private List<String> workloads() {
+        return Map.of("--entities", entities, "--operators", operators, "--splits", splits, "--programs", programs)
+                .entrySet()
+                .stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     private long firstSeed() {
@@ -249,9 +269,9 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private SimulationSearch.Plan plan() {
-        if (Stream.of(entities, operators, splits).filter(isChosen -> isChosen).count() > 1) {
+        if (workloads().size() > 1) {
             throw new ParameterException(
-                    spec.commandLine(), "--entities, --operators and --splits are separate simulations. Choose one.");
+                    spec.commandLine(), String.join(" and ", workloads()) + " are separate simulations. Choose one.");
         }
         Extent given = extent == null ? new Extent() : extent;
         long seeds = given.seeds != null ? given.seeds : given.minutes != null ? ENDLESS : seed == null ? 1_000 : 1;

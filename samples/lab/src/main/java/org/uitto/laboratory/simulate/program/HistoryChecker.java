@@ -1,0 +1,295 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.apache.pekko.pattern.StatusReply;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.laboratory.simulate.program.Program.Feature;
+import org.uitto.laboratory.simulate.program.Program.Operation;
+import org.uitto.laboratory.simulate.program.ReferenceModel.Event;
+import org.uitto.laboratory.simulate.program.ReferenceModel.Message;
+import org.uitto.laboratory.simulate.program.ReferenceModel.Outcome;
+import org.uitto.laboratory.simulate.program.Values.Action;
+import org.uitto.laboratory.simulate.program.Values.Entry;
+import org.uitto.laboratory.simulate.program.Values.Kind;
+import org.uitto.laboratory.simulate.program.Values.View;
+import org.uitto.replicated.ReplicationException;
+
+/**
+ * Compares a finished run with the {@link ReferenceModel}. The event stream supplies only the order in which each entity handled its commands. The model
+ * then gives the events, replies, messages and states, and accepted work must be among them exactly once and in its sender's order.
+ */
+final class HistoryChecker {
+    private static final Action READ = Action.of(Kind.GET, 0);
+
+    private final Program program;
+    private final List<Request> requests;
+    private final Set<String> deleted;
+    private final Map<String, Long> erasedNanos;
+    private final Map<Long, List<Request>> byId;
+
+    /** All states of each entity, and the index of the state that each request produced. */
+    private final Map<String, List<View>> states = new HashMap<>();
+
+    private final Map<Request, Integer> positions = new HashMap<>();
+
+    /** The entities that were stopped or deleted, which drops their stash. */
+    private final Set<String> stopped = new HashSet<>();
+
+    /** The messages by sender and receiver. */
+    private final Map<String, List<Message>> sent = new TreeMap<>();
+
+    private final Map<String, List<Message>> received = new TreeMap<>();
+
+    HistoryChecker(Program program, List<Request> requests, Set<String> deleted, Map<String, Long> erasedNanos) {
+        this.program = program;
+        this.requests = requests;
+        this.deleted = deleted;
+        this.erasedNanos = erasedNanos;
+        this.byId = requests.stream().collect(Collectors.groupingBy(request -> request.action.id()));
+    }
+
+    /** Throws an {@link AssertionError} unless the complete stream, the final states and the client's outcomes are those of the model. */
+    void check(List<EntityEvent> stream, Map<String, View> finalStates) {
+        finalStates.forEach((entityId, state) -> {
+            ReferenceModel model = replay(
+                    entityId,
+                    stream.stream()
+                            .filter(event -> event.entityId().equals(entityId))
+                            .toList());
+            requireEqual("The final state is wrong", model.view(Action.of(Kind.GET, state.id())), state, entityId);
+        });
+        received.keySet().forEach(channel -> sent.putIfAbsent(channel, List.of()));
+        for (String channel : sent.keySet()) {
+            requireEqual(
+                    "Messages were lost, repeated, changed or reordered",
+                    sent.getOrDefault(channel, List.of()),
+                    received.getOrDefault(channel, List.of()),
+                    channel);
+        }
+        for (Request request : requests) {
+            request.failures.forEach(failure -> require(isAllowed(request, failure), "A command failed", request));
+            if (!mayBeGone(request)) {
+                checkOutcome(request);
+            }
+        }
+    }
+
+    private ReferenceModel replay(String entityId, List<EntityEvent> events) {
+        ReferenceModel model = new ReferenceModel(program, entityId);
+        List<View> history = new ArrayList<>(List.of(model.view(READ)));
+        states.put(entityId, history);
+        Map<Integer, Request> latestBySender = new HashMap<>();
+        for (int next = 0; next < events.size(); history.add(model.view(READ))) {
+            if (events.get(next) instanceof Happened happened) {
+                Entry entry = entryOf(happened.event());
+                Action action = actionOf(entityId, entry, model);
+                require(!model.stashes(action.kind()), "A paused entity handled a command", entityId, entry);
+                Outcome outcome = model.handle(action);
+                for (Event expected : outcome.events()) {
+                    require(next < events.size(), "An event is missing", entityId, expected);
+                    requireEqual("An event is wrong", expected, eventOf(events.get(next++)), entityId);
+                }
+                outcome.message().ifPresent(message -> record(sent, message));
+                onHandled(entityId, action, outcome, history.size(), latestBySender);
+            } else if (events.get(next++) instanceof EntityEvent.Deleted) {
+                boolean isRequested = deleted.contains(entityId) || erasedNanos.containsKey(entityId);
+                require(isRequested, "An entity was deleted without a request", entityId);
+                model.delete();
+            }
+        }
+        return model;
+    }
+
+    /** Returns the summary of an event or a durable state, in its stored form or not. */
+    static Entry entryOf(Object event) {
+        if (event instanceof Values.State state) {
+            return state.last();
+        }
+        return (event instanceof Values.AdaptedChange adapted ? adapted.change() : (Values.Change) event).entry();
+    }
+
+    private static Object eventOf(EntityEvent event) {
+        return event instanceof Happened happened ? new Event(happened.sequenceNr(), entryOf(happened.event())) : event;
+    }
+
+    /** Returns the command that an event names. The content of a message is taken from the event, and later compared with what was sent. */
+    private Action actionOf(String entityId, Entry entry, ReferenceModel model) {
+        if (entry.kind() == Kind.RING) {
+            require(model.mayRing(entry.id()), "A timer fired twice, or after its removal", entityId, entry);
+            return Action.of(Kind.RING, entry.id());
+        }
+        Request cause = requestOf(entry.id(), entry.digest());
+        if (entry.kind() == Kind.RECEIVE || entry.kind() == Kind.ACKNOWLEDGE) {
+            String sender = entry.kind() == Kind.RECEIVE ? cause.entityId : cause.action.peer();
+            record(received, new Message(sender, entityId, entry.kind(), entry.id(), entry.digest()));
+            return new Action(entry.kind(), entry.id(), 0, false, sender, List.of(entry.digest()), "");
+        }
+        require(cause.entityId.equals(entityId), "A command reached another entity", entityId, cause);
+        return cause.action;
+    }
+
+    /** Commands that share a key have the same id, and differ in their items. */
+    private Request requestOf(long id, long digest) {
+        List<Request> candidates = Objects.requireNonNull(byId.get(id), "An event has no command");
+        Request last = candidates.get(candidates.size() - 1);
+        return Values.digestOf(last.action.items()) == digest ? last : candidates.get(0);
+    }
+
+    private void record(Map<String, List<Message>> messages, Message message) {
+        if (!mayBeErased(requestOf(message.id(), 0))) {
+            String channel = message.sender() + " to " + message.receiver();
+            messages.computeIfAbsent(channel, first -> new ArrayList<>()).add(message);
+        }
+    }
+
+    private void onHandled(
+            String entityId, Action action, Outcome outcome, int position, Map<Integer, Request> latestBySender) {
+        if (action.kind() == Kind.RING || action.kind() == Kind.ACKNOWLEDGE) {
+            return;
+        }
+        Request request = requestOf(action.id(), Values.digestOf(action.items()));
+        if (action.kind() == Kind.RECEIVE) {
+            List<View> replies = request.messageReplies;
+            boolean isRight =
+                    replies.equals(List.of(outcome.reply())) || (replies.isEmpty() && !program.isFailureFree());
+            require(
+                    isRight || mayBeErased(request) || program.operations().contains(Operation.RESTORE),
+                    "The reply to a message is wrong",
+                    outcome.reply(),
+                    replies);
+            return;
+        }
+        boolean isFirst = byId.getOrDefault(action.id(), List.of()).stream().noneMatch(positions::containsKey);
+        require(isFirst, "A command or a key took effect twice", request);
+        require(!request.isDenied(), "A command that was refused took effect", request);
+        positions.put(request, position);
+        if (action.stops() || action.kind() == Kind.CLOSE) {
+            stopped.add(entityId);
+        }
+        if (!mayBeGone(request)) {
+            request.replies.forEach(
+                    reply -> requireEqual("A reply is wrong", StatusReply.success(outcome.reply()), reply, request));
+        }
+        // RESUME overtakes the stash, and DEFER waits for its timer. A repeat has a later place in the order.
+        if (request.attemptCount == 1 && action.kind() != Kind.RESUME && action.kind() != Kind.DEFER) {
+            Request previous = latestBySender.put(request.sender, request);
+            boolean isInOrder = previous == null || requests.indexOf(previous) < requests.indexOf(request);
+            require(isInOrder, "A command was overtaken", request, String.valueOf(previous));
+        }
+    }
+
+    private void checkOutcome(Request request) {
+        Kind kind = request.action.kind();
+        if (kind == Kind.GET) {
+            request.view()
+                    .ifPresent(view -> require(
+                            statesSince(request).contains(withoutId(view)), "A read is stale or wrong", request));
+        } else if (!ReferenceModel.persists(kind)) {
+            checkRefusal(request);
+        } else if (!positions.containsKey(request)) {
+            require(!request.isConfirmed(), "A confirmed command has no effect", request);
+            // A stashed SEND may find the outbox full, and an actor's timer ends with its activation.
+            boolean mayFail = kind == Kind.SEND || kind == Kind.DEFER || request.sharesKey || mayDropStash(request);
+            require(mayFail || !request.hasTimedOut(), "An accepted command has no effect", request);
+        }
+    }
+
+    private void checkRefusal(Request request) {
+        require(
+                request.action.kind() == Kind.REFUSE || !request.isConfirmed(),
+                "A failed command has a reply",
+                request);
+        for (StatusReply<View> reply : request.replies) {
+            require(reply.isError(), "A refusal became a success", request);
+            String error = reply.getError().toString();
+            requireEqual(
+                    "A repeat has another reply",
+                    request.replies.get(0).getError().toString(),
+                    error,
+                    request);
+            boolean isCurrent = statesSince(request).stream().anyMatch(state -> error.contains("" + state.sum()));
+            require(isCurrent, "A refusal is stale or wrong", request);
+        }
+    }
+
+    /** Returns the states that include all commands whose replies had arrived when {@code read} was sent. */
+    private List<View> statesSince(Request read) {
+        int first = positions.entrySet().stream()
+                .filter(each -> each.getKey().entityId.equals(read.entityId)
+                        && each.getKey().repliedNanos < read.sentNanos
+                        && !mayBeGone(each.getKey()))
+                .mapToInt(Map.Entry::getValue)
+                .max()
+                .orElse(0);
+        List<View> all = states.getOrDefault(read.entityId, List.of());
+        return all.subList(first, all.size());
+    }
+
+    private static View withoutId(View view) {
+        return new View(0, view.sum(), view.items(), view.alarm(), view.isPaused(), view.sequenceNr(), view.padding());
+    }
+
+    /** Returns whether the manual names a cause of {@code failure} that this run has. */
+    private boolean isAllowed(Request request, Throwable failure) {
+        Kind kind = request.action.kind();
+        if (failure instanceof ReplicationException.IdempotencyKeyReused) {
+            return request.sharesKey;
+        } else if (failure instanceof ReplicationException.AlreadyHandled) {
+            return kind == Kind.DEFER;
+        } else if (failure instanceof ReplicationException.OutboxFull) {
+            return kind == Kind.SEND;
+        }
+        boolean isStashFull = program.has(Feature.STASH)
+                && String.valueOf(failure.getMessage()).contains("stash is full");
+        if (isStashFull || failure instanceof ReplicationException.Rejected) {
+            return isStashFull || kind == Kind.FAIL || mayDropStash(request);
+        }
+        boolean mayLoseReply = !program.isFailureFree() || kind == Kind.DEFER || mayDropStash(request);
+        return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+    }
+
+    private boolean mayDropStash(Request request) {
+        String id = request.entityId;
+        return program.has(Feature.STASH)
+                && (stopped.contains(id) || deleted.contains(id) || erasedNanos.containsKey(id));
+    }
+
+    /** Returns whether a restore or an erasure may have removed the events and the key of {@code request}. */
+    private boolean mayBeGone(Request request) {
+        return request.mayBeUndone || request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L);
+    }
+
+    /** Returns whether an erasure may have discarded the messages that {@code request} caused, or their events. */
+    private boolean mayBeErased(Request request) {
+        return request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L)
+                || request.sentNanos <= erasedNanos.getOrDefault(request.action.peer(), -1L);
+    }
+
+    static void requireEqual(String violation, Object expected, Object actual, Object where) {
+        if (!expected.equals(actual)) {
+            require(false, violation, where, "expected " + expected, "actual   " + actual);
+        }
+    }
+
+    static void require(boolean holds, String violation, Object... details) {
+        if (!holds) {
+            StringBuilder text = new StringBuilder(violation + ":");
+            for (Object detail : details) {
+                String line =
+                        detail.toString().replaceAll("x{100,}+", "x...").replaceAll("(?:-?\\d++, ){12,}+", "..., ");
+                text.append(System.lineSeparator()).append("    ").append(line);
+            }
+            throw new AssertionError(text.toString());
+        }
+    }
+}

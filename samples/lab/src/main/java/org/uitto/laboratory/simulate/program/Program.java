@@ -1,0 +1,135 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.uitto.testkit.SeededRandom;
+
+/**
+ * The application and the operations that a seed has chosen.
+ *
+ * @param groupCount the initial number of groups
+ * @param settings the limits and other settings, as lines of HOCON
+ * @param operations the operations, in the order in which they start
+ */
+record Program(
+        Style style,
+        StateKind state,
+        Set<Feature> features,
+        int groupCount,
+        List<String> settings,
+        List<Operation> operations) {
+
+    /** The superclass of the entity. */
+    enum Style {
+        REPLICATED,
+        EVENT_SOURCED,
+        DURABLE_STATE
+    }
+
+    /** The representation of the state. */
+    enum StateKind {
+        IMMUTABLE,
+        /** The event handler changes the state in place. */
+        MUTABLE,
+        /** Immutable, with an empty state that the event handler recognizes by {@code ==}. */
+        CONSTANT,
+        /** Immutable, with {@code null} as the empty state. */
+        NULL
+    }
+
+    /** The independent choices. Most are absent from a run, because one can mask the bugs of another. */
+    enum Feature {
+        JACKSON(0.3),
+        ADAPTERS(0.3),
+        /** The state has hundreds of values. */
+        LARGE_STATE(0.4),
+        /** Commands, replies and messages have more than half of their maximum size. */
+        LARGE_VALUES(0.15),
+        DELETABLE(0.4),
+        /** The client calls {@code EntityRef.delete}. */
+        DELETE(0.2),
+        STOP(0.15),
+        STASH(0.5),
+        DURABLE_TIMERS(0.4),
+        /** A durable timer is declared with {@code every} instead of {@code at}. */
+        PERIODIC_TIMERS(0.2),
+        ACTOR_TIMERS(0.25),
+        MESSAGES(0.6),
+        /** The handler of messages throws for some time. */
+        FAILING_RECEIVER(0.3),
+        KEYS(0.5),
+        DISK_STORE(0.4),
+        FAULTS(0.4);
+
+        private final double probability;
+
+        Feature(double probability) {
+            this.probability = probability;
+        }
+    }
+
+    /** The operations that run concurrently with commands. */
+    enum Operation {
+        REBUILD,
+        IMPORT,
+        SPLIT,
+        ERASE,
+        CHANGE_STORE,
+        RESTORE,
+        UPDATE
+    }
+
+    static Program generate(SeededRandom random) {
+        Style style = anyOf(random, Style.REPLICATED, Style.EVENT_SOURCED, Style.EVENT_SOURCED, Style.DURABLE_STATE);
+        StateKind state = random.chance(0.3) ? StateKind.MUTABLE : anyOf(random, StateKind.values());
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (Feature feature : Feature.values()) {
+            if (random.chance(feature.probability)) {
+                features.add(feature);
+            }
+        }
+        if (style == Style.REPLICATED) { // It has no adapters, and its state is never null.
+            features.remove(Feature.ADAPTERS);
+            state = state == StateKind.NULL ? StateKind.IMMUTABLE : state;
+        }
+        List<Operation> operations = new ArrayList<>();
+        for (int left = random.below(4); left > 0; left--) {
+            operations.add(random.chance(0.2) ? Operation.REBUILD : anyOf(random, Operation.values()));
+        }
+        return new Program(style, state, features, random.chance(0.7) ? 1 : 2, settings(random, features), operations);
+    }
+
+    private static List<String> settings(SeededRandom random, Set<Feature> features) {
+        List<String> settings = new ArrayList<>(List.of(
+                "pekko.persistence.typed.stash-capacity = " + random.between(1, 8),
+                "pekko.cluster.sharding.remember-entities = on",
+                "pekko.cluster.sharding.passivate-idle-entity-after = " + random.between(100, 1_000) + " ms",
+                "uitto.entities.awake = " + random.between(1, 2),
+                "uitto.snapshot.retained-log-bytes = " + random.between(1, 2_000),
+                "uitto.messages.max-outbox-messages = " + random.between(1, 4),
+                "uitto.messages.max-inbox-bytes = " + random.between(500, 4_000)));
+        if (!features.contains(Feature.FAILING_RECEIVER)) { // Otherwise its messages would be parked.
+            settings.add("uitto.messages.max-attempts = 2");
+        }
+        settings.removeIf(setting -> random.chance(0.65));
+        return settings;
+    }
+
+    @SafeVarargs
+    static <T> T anyOf(SeededRandom random, T... candidates) {
+        return candidates[random.below(candidates.length)];
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    /** Returns whether nothing can lose a command or its reply. */
+    boolean isFailureFree() {
+        return !has(Feature.FAULTS)
+                && EnumSet.of(Operation.REBUILD, Operation.IMPORT, Operation.SPLIT)
+                        .containsAll(operations);
+    }
+}

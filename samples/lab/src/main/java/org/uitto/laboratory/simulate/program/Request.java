@@ -1,0 +1,88 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.pattern.StatusReply;
+import org.uitto.laboratory.simulate.program.Values.Action;
+import org.uitto.laboratory.simulate.program.Values.View;
+import org.uitto.replicated.ReplicationException;
+
+/** A command of the client or an imported event, with what the client has learned about it. */
+final class Request {
+    final String entityId;
+    final Action action;
+    final long sentNanos;
+
+    /** The number of the client process that sent it first; 0 for an imported event. */
+    final int sender;
+
+    /** The outcomes of its attempts. Only a request with an idempotency key has several. */
+    final List<StatusReply<View>> replies = new ArrayList<>();
+
+    final List<Throwable> failures = new ArrayList<>();
+
+    /** The replies to the durable message that it caused. */
+    final List<View> messageReplies = new ArrayList<>();
+
+    int attemptCount;
+    boolean hasKey;
+
+    /** Whether a different command was sent with the same key. */
+    boolean sharesKey;
+
+    /** Whether its sender was restarted while it was in progress. */
+    boolean isAbandoned;
+
+    /** Whether a restore may have undone it. */
+    boolean mayBeUndone;
+
+    /** The time of the first reply, and that of the latest outcome. */
+    long repliedNanos = Long.MAX_VALUE;
+
+    long endedNanos = Long.MAX_VALUE;
+
+    Request(String entityId, Action action, long sentNanos, int sender) {
+        this.entityId = entityId;
+        this.action = action;
+        this.sentNanos = sentNanos;
+        this.sender = sender;
+    }
+
+    boolean isInProgress() {
+        return replies.size() + failures.size() < attemptCount;
+    }
+
+    /** Returns whether the client was told that it took effect. */
+    boolean isConfirmed() {
+        return repliedNanos < Long.MAX_VALUE
+                || failures.stream().anyMatch(ReplicationException.AlreadyHandled.class::isInstance);
+    }
+
+    /** Returns whether the client was told, for every attempt, that it has no effect. */
+    boolean isDenied() {
+        return attemptCount > 0
+                && failures.size() == attemptCount
+                && failures.stream()
+                        .allMatch(failure -> failure instanceof ReplicationException known && known.isWithoutEffect());
+    }
+
+    /** Returns whether the entity has accepted it without a reply: the proxy fails every other command long before the ask's timeout. */
+    boolean hasTimedOut() {
+        return !isAbandoned && failures.stream().anyMatch(TimeoutException.class::isInstance);
+    }
+
+    Optional<View> view() {
+        return replies.stream()
+                .filter(StatusReply::isSuccess)
+                .map(StatusReply::getValue)
+                .findFirst();
+    }
+
+    @Override
+    public String toString() {
+        return action + " for " + entityId + (hasKey ? " with a key" : "") + ", sent at " + sentNanos / 1_000_000
+                + " ms, replies " + replies + ", failures " + failures;
+    }
+}

@@ -1,0 +1,5 @@
+/** The simulation in which a seed generates the entity, its limits and the operations, and a reference model gives the expected results. */
+@NullMarked
+package org.uitto.laboratory.simulate.program;
+
+import org.jspecify.annotations.NullMarked;

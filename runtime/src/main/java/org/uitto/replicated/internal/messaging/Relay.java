@@ -48,6 +48,9 @@ final class Relay {
     /** A former peer may no longer exist. */
     private static final int MAX_PROBE_ATTEMPTS = 20;
 
+    private static final String OTHER_SLICES =
+            "The group owns other slices than expected, and the first group of its type has not reported the current ones yet";
+
     private record Pending(long history, long number, int receiverSlice) {}
 
     /** The messages for one group, in order. */
@@ -220,7 +223,7 @@ final class Relay {
                         onBlocked(channel, reply.blockedIds());
                         onAccepted(channel, batch);
                     } else {
-                        onFailed(channel, "The slices of the group are changing");
+                        onOtherSlices(channel);
                     }
                 },
                 error -> onFailed(channel, error));
@@ -280,6 +283,14 @@ final class Relay {
         channel.isBusy = false;
         channel.failureCount = 0;
         send(channel);
+    }
+
+    /** This is the normal reply of a type with several groups to a new leader, so the delay of the warning starts with it. */
+    private void onOtherSlices(Channel channel) {
+        if (channel.failureCount == 0 || !channel.error.equals(OTHER_SLICES)) {
+            channel.warnAtMillis = Math.max(channel.warnAtMillis, context.nowMillis() + WARN_AFTER_MILLIS);
+        }
+        onFailed(channel, OTHER_SLICES);
     }
 
     private void onFailed(Channel channel, String error) {

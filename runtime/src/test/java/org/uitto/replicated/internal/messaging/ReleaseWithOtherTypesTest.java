@@ -14,11 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.LoggedLines;
 import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups;
+import org.uitto.entity.Entity;
+import org.uitto.entity.SimulatedEntityType;
+import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SimulationConfig;
@@ -27,8 +32,7 @@ import org.uitto.testkit.World;
 /** Rolling updates that add and remove entity types and actors, on a simulated cluster. */
 @Tag("thorough")
 class ReleaseWithOtherTypesTest {
-    private static final SimulationConfig CONFIG =
-            PeerCluster.config("uitto { erasure.delay = 300 ms, proxy.give-up-after = 2 s }");
+    private static final SimulationConfig CONFIG = PeerCluster.config("uitto.erasure.delay = 300 ms");
 
     private final PeerCluster cluster = new PeerCluster(World.ofSeed(1), CONFIG, 3);
 
@@ -87,10 +91,12 @@ class ReleaseWithOtherTypesTest {
                 .make(new Backups.Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT)));
         assertEquals(Map.of(), backup.failed());
         assertEquals(Set.of(), Set.copyOf(backup.silent()));
-        for (String address : List.of("B/r", "solo")) {
+        Duration patience = Duration.ofMinutes(1);
+        for (CompletionStage<Peer.Lines> reply : List.of(
+                cluster.type("B").ask("r", Peer.Get::new, patience), cluster.<Peer.Lines>ask("solo", Peer.Get::new))) {
             assertInstanceOf(
                     ReplicationException.NotLeader.class,
-                    assertThrows(CompletionException.class, () -> cluster.join(cluster.ask(address, Peer.Get::new)))
+                    assertThrows(CompletionException.class, () -> cluster.join(reply))
                             .getCause());
         }
         update(0);
@@ -119,6 +125,26 @@ class ReleaseWithOtherTypesTest {
         update(2, 1, 0);
 
         assertEquals(List.of("kept"), cluster.linesOf("B/s").texts("sent", "A/r"));
+    }
+
+    @Test
+    void learningTheGroupsOfAReceiverThatWasBrieflyAbsentLogsNoWarning() {
+        release("A");
+        cluster.settings().proxy(UittoSettings.of(cluster.system().system()).proxy());
+        cluster.startAll();
+        try (LoggedLines log = new LoggedLines(Relay.class)) {
+            send("A/s", "B/r", "one");
+            cluster.world().runFor(Duration.ofSeconds(6));
+            Entity<Peer.Command, ?> type = Entity.of(Peer.keyOf("B"), context -> new Peer("B/r", note -> false))
+                    .withGroups(2);
+            cluster.nodes().stream()
+                    .map(node -> cluster.processOf(node).orElseThrow())
+                    .forEach(process -> process.execute(() -> new SimulatedEntityType<>(process.raft(), type).host()));
+            cluster.awaitDelivery();
+
+            assertEquals(List.of(), log.all());
+        }
+        assertEquals(List.of("one"), cluster.linesOf("B/r").texts("received", "A/s"));
     }
 
     @Test

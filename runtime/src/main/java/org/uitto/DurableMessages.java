@@ -3,29 +3,36 @@ package org.uitto;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.messaging.MessageBacklogs;
 import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
+import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**
  * The admin API for the messages of {@code thenSend}. A message is parked in the group of its receiver, and undelivered in that of its
- * sender. The results fail like an {@code ask}. Thread-safe.
+ * sender. The results fail like an {@code ask}. Nodes with {@code uitto.remoting.require-operator-certificate} let only operators discard. Thread-safe.
  */
 public final class DurableMessages {
     private static final int MAX_LIMIT = 1_000;
 
     private final ActorSystem<?> system;
     private final Function<String, ActorRef<Object>> proxies;
+    private final LeaderSearch search;
 
-    DurableMessages(ActorSystem<?> system, Function<String, ActorRef<Object>> proxies) {
+    DurableMessages(ActorSystem<?> system, Function<String, ActorRef<Object>> proxies, LeaderSearch search) {
+        this.search = search;
         this.system = system;
         this.proxies = proxies;
     }
@@ -79,7 +86,20 @@ public final class DurableMessages {
     }
 
     private CompletionStage<Integer> resolve(String group, Optional<String> id, boolean discards, Duration timeout) {
-        return ask(group, replyTo -> new MessageCommand.Resolve(id, discards, replyTo), timeout);
+        CompletionStage<Optional<String>> login = discards
+                ? search.operatorToken(new GroupId(group), timeout)
+                : CompletableFuture.completedFuture(Optional.empty());
+        return login.exceptionally(failure -> {
+                    throw new ReplicationException.Rejected(OperatorRefusedException.reasonIn(failure)
+                                    .orElse("The leader of " + group + " has not replied to the operator's login")
+                            + ".");
+                })
+                .thenCompose(token -> ask(
+                        group,
+                        replyTo -> token.isPresent()
+                                ? new MessageCommand.Discard(id, token.get(), replyTo)
+                                : new MessageCommand.RetryOrDiscard(id, discards, replyTo),
+                        timeout));
     }
 
     private <T> CompletionStage<T> ask(String group, Function<ActorRef<T>, Object> request, Duration timeout) {

@@ -71,14 +71,15 @@ public final class Raft implements Extension {
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
         RegistryClient nodes = new RegistryClient(
                 adminClient, environment.settings(), environment.registry(), environment.clock()::millis);
+        LeaderSearch search = new LeaderSearch(adminClient, proxies::contactsOf);
         this.operations = new Operations(
                 environment,
                 nodes,
                 hosting,
                 tap,
                 adminClient,
-                new LeaderSearch(adminClient, proxies::contactsOf),
-                new DurableMessages(system, this::proxy),
+                search,
+                new DurableMessages(system, this::proxy, search),
                 new BackupClusterClient(environment, hosting, adminClient, nodes, proxies::contactsOf, proxies::of));
         NodeMonitor.start(environment, hosting, nodes, operations.balancing());
     }

@@ -103,6 +103,20 @@ class OperateTest {
     }
 
     @Test
+    void theSecurityPageStatesTheCertificateOfEachCommand() throws IOException {
+        String page = Files.readString(Path.of("../docs/operate/security.md"));
+        String table = page.substring(page.indexOf("| Request | Required certificate |"))
+                .split("\n\n", 2)[0];
+
+        assertEquals(
+                List.of(),
+                new OperatorCommand()
+                        .parser().getSubcommands().keySet().stream()
+                                .filter(name -> !table.contains("`" + name + "`") && !table.contains("`" + name + " "))
+                                .toList());
+    }
+
+    @Test
     void theScriptPassesOnArgumentsOutputAndExitCode() throws Exception {
         String jar = jar();
 

@@ -23,6 +23,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.DurableMessages;
 import org.uitto.InvalidSettings;
 import org.uitto.Operations;
 import org.uitto.Raft;
@@ -57,6 +59,7 @@ import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.samples.ErasurePageTest.Customer;
 import org.uitto.tls.OperatorKeys;
@@ -240,6 +243,34 @@ class OperatorCertificateTest {
         assertEquals(
                 Optional.of("{\"street\":\"Mill Road\"}"),
                 joined(EntityInspection.of(client("operator"), Customer.KEY).state("anna")));
+    }
+
+    @Test
+    void onlyAnOperatorDiscardsMessages() {
+        firstNode("");
+        ActorSystem<Void> client = client("client");
+        DurableMessages ofClient = operations(client).messages();
+        assertEquals(0, joined(ofClient.retryParked(COUNTER.value(), TIMEOUT)));
+
+        assertRefused(ofClient.discardParked(COUNTER.value(), TIMEOUT));
+        assertRefused(ofClient.discard(COUNTER.value(), "in-1", TIMEOUT));
+        assertRefused(
+                askCounter(client, replyTo -> new MessageCommand.RetryOrDiscard(Optional.empty(), true, replyTo)));
+        assertRefused(askCounter(client, replyTo -> new MessageCommand.Discard(Optional.empty(), "unknown", replyTo)));
+
+        assertEquals(0, joined(operations(client("operator")).messages().discardParked(COUNTER.value(), TIMEOUT)));
+    }
+
+    private static CompletionStage<Integer> askCounter(
+            ActorSystem<?> from, Function<ActorRef<Integer>, Object> request) {
+        return AskPattern.ask(
+                Raft.get(from).ref(Object.class, COUNTER.value()), request::apply, TIMEOUT, from.scheduler());
+    }
+
+    private static void assertRefused(CompletionStage<?> reply) {
+        String denied =
+                assertThrows(CompletionException.class, () -> joined(reply)).toString();
+        assertTrue(denied.contains(NEEDS), denied);
     }
 
     @Test

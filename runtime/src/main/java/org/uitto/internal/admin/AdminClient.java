@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -69,6 +70,19 @@ public final class AdminClient {
                         (to, wrap) ->
                                 ask(to, Object.class, replyTo -> wrap.apply(request.apply(replyTo.narrow())), timeout))
                 .thenApply(reply::cast);
+    }
+
+    /** Returns the path of the top-level actor {@code name} of the node at {@code contact}. */
+    public String pathOf(String name, String contact) {
+        return parseAddress(contact).address(settings.members().systemName()) + "/system/" + name;
+    }
+
+    /** Logs in at the node at {@code contact}; see {@link OperatorLogins#token}. */
+    CompletionStage<Optional<String>> operatorToken(String contact, Duration timeout) {
+        return logins.token(
+                AddressFromURIString.parse(
+                        parseAddress(contact).address(settings.members().systemName())),
+                timeout);
     }
 
     /** Returns the path of the replica of {@code group} at {@code contact}. */

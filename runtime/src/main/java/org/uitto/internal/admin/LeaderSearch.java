@@ -14,6 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -104,5 +106,22 @@ public record LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddre
                         && reply.peers().stream()
                                 .allMatch(peer ->
                                         inTerm.contains(peer.node()) || peer.heardMillisAgo() >= timeout.toMillis()));
+    }
+
+    /**
+     * Logs in as an operator at the leader of {@code group}, for a command that carries the token.
+     *
+     * @return empty if the leader needs no token, is of a release that knows no such commands, or is not found
+     */
+    public CompletionStage<Optional<String>> operatorToken(GroupId group, Duration timeout) {
+        CompletionStage<Optional<String>> none = CompletableFuture.completedFuture(Optional.empty());
+        return !adminClient.logins().mayBeNeeded()
+                ? none
+                : find(group, timeout)
+                        .thenCompose(found -> found.filter(
+                                        leader -> leader.status().version() >= ProtocolVersion.FIFTH)
+                                .map(leader -> adminClient.operatorToken(
+                                        ReplicaAddress.withoutStart(leader.contact()), timeout))
+                                .orElse(none));
     }
 }

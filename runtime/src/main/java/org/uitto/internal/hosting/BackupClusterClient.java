@@ -177,22 +177,19 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
                 () -> adminClient
                         .logins()
                         .ask(
-                                path(contact, BackupSource.NAME),
+                                adminClient.pathOf(BackupSource.NAME, contact),
                                 timeout,
                                 (source, wrap) -> PatientAsk.<T>ask(system, source, request.andThen(wrap), timeout)));
     }
 
     @Override
     public ActorSelection newBeginnings(String contact) {
-        return environment.remoting().select(path(contact, RecoveryAgent.NAME));
+        return environment.remoting().select(adminClient.pathOf(RecoveryAgent.NAME, contact));
     }
 
     @Override
     public CompletionStage<Outcome> order(String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
-        return adminClient.askAsOperator(path(contact, RecoveryAgent.NAME), Outcome.class, order, timeout);
-    }
-
-    private String path(String contact, String actor) {
-        return AdminClient.parseAddress(contact).address(settings.members().systemName()) + "/system/" + actor;
+        return adminClient.askAsOperator(
+                adminClient.pathOf(RecoveryAgent.NAME, contact), Outcome.class, order, timeout);
     }
 }

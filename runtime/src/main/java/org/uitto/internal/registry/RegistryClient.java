@@ -53,8 +53,7 @@ public final class RegistryClient implements ClusterNodes {
     }
 
     private String path(String address) {
-        return AdminClient.parseAddress(address).address(settings.members().systemName()) + "/system/"
-                + RegistryMessage.ACTOR;
+        return admin.pathOf(RegistryMessage.ACTOR, address);
     }
 
     /** Returns the report of a node; empty if it replies, but does not use version 4. */

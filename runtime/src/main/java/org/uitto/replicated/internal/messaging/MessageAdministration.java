@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,9 +15,11 @@ import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.MessageStatus.Kind;
 import org.uitto.replicated.MessageStatus.Problem;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.store.internal.rows.Row;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.RowKind;
+import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** Lists, retries and discards messages, on the leader. Not thread-safe. */
 final class MessageAdministration {
@@ -92,16 +95,34 @@ final class MessageAdministration {
 
     /** Returns the number of messages or gaps that the request has changed. */
     int resolve(MessageTable table, MessageCommand.Resolve request) {
-        if (request.id().isEmpty()) {
+        if (request instanceof MessageCommand.Discard discard) {
+            requireOperator(discard.token());
+            return resolve(table, discard.id(), true);
+        }
+        MessageCommand.RetryOrDiscard plain = (MessageCommand.RetryOrDiscard) request;
+        if (plain.discards()) {
+            requireOperator("");
+        }
+        return resolve(table, plain.id(), plain.discards());
+    }
+
+    private void requireOperator(String token) {
+        OperatorAccess.get(context.machine.system()).tokenRefusal(token).ifPresent(reason -> {
+            throw new ReplicationException.Rejected(reason + ".");
+        });
+    }
+
+    private int resolve(MessageTable table, Optional<String> named, boolean discards) {
+        if (named.isEmpty()) {
             return resolveInInbox(
                     table,
                     table.all(MessageTable.PARKED)
                             .limit(MAX_RESOLVED)
                             .map(MessageTable::numberOf)
                             .toList(),
-                    request.discards());
+                    discards);
         }
-        Matcher id = ID.matcher(request.id().get());
+        Matcher id = ID.matcher(named.get());
         if (!id.matches()) {
             return 0;
         }
@@ -109,8 +130,8 @@ final class MessageAdministration {
         RowKey key = table.key(Objects.requireNonNull(KINDS.get(id.group(1))), number);
         byte[] row = table.get(key);
         if (row != null && key.kind().equals(MessageTable.INBOX)) {
-            return resolveInInbox(table, List.of(number), request.discards());
-        } else if (row == null || row.length == 0 || !request.discards()) {
+            return resolveInInbox(table, List.of(number), discards);
+        } else if (row == null || row.length == 0 || !discards) {
             return 0;
         } else if (key.kind().equals(MessageTable.GAPS)) {
             table.set(key, new byte[0]); // The row stays, or the next batch would report the gap again.

@@ -59,12 +59,26 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
     /** Requests the backlog, with up to {@code limit} problems of each kind. As a read, it has no problems. */
     record GetStatus(int limit, ActorRef<MessageStatus> replyTo) implements MessageCommand {}
 
+    /** An admin request that changes messages. The reply is the number of messages or gaps. */
+    sealed interface Resolve extends MessageCommand {
+        ActorRef<Integer> replyTo();
+    }
+
     /**
-     * Retries or discards. The reply is the number of messages or gaps.
+     * Retries or discards. A node that requires an operator's certificate refuses to discard.
      *
      * @param id that of a {@link MessageStatus.Problem}; empty for all parked messages
      */
-    record Resolve(Optional<String> id, boolean discards, ActorRef<Integer> replyTo) implements MessageCommand {}
+    record RetryOrDiscard(Optional<String> id, boolean discards, ActorRef<Integer> replyTo) implements Resolve {}
+
+    /** Discards with the token of an operator's login at the leader. Only for a leader that supports protocol version 5. */
+    record Discard(Optional<String> id, String token, ActorRef<Integer> replyTo) implements Resolve {
+        /** Omits the token, which is a secret. */
+        @Override
+        public String toString() {
+            return "Discard[" + id + "]";
+        }
+    }
 
     /** A read of the names that a group has exchanged messages with. */
     record GetPeers(String erasedId, ActorRef<Peers> replyTo) implements MessageCommand {}

@@ -55,7 +55,8 @@ public final class MessageKryoRegistrar implements KryoRegistrar {
         add(registrations, MessageCommand.Pause.class, 615, VAR_LONG, VAR_LONG, ref);
         add(registrations, MessageCommand.Resume.class, 616, VAR_LONG, ref);
         add(registrations, MessageCommand.GetStatus.class, 617, VAR_INT, ref);
-        add(registrations, MessageCommand.Resolve.class, 618, TEXT.optional(), WireFormat.BOOLEAN, ref);
+        add(registrations, MessageCommand.RetryOrDiscard.class, 618, TEXT.optional(), WireFormat.BOOLEAN, ref);
+        add(registrations, MessageCommand.Discard.class, 690, TEXT.optional(), TEXT, ref);
         add(
                 registrations,
                 MessageStatus.class,

@@ -59,6 +59,14 @@ public final class OperatorAccess implements Extension {
         return !isRequired || (issued != null && !isExpired(issued));
     }
 
+    /** Returns and logs the reason why a command that carries {@code token} must not be executed, without a final period; empty if it may. */
+    public Optional<String> tokenRefusal(String token) {
+        return accepts(token)
+                ? Optional.empty()
+                : Optional.of(refuse("the request has no login at the group's leader: the leader has just changed,"
+                        + " or the client is of version 0.4 or earlier"));
+    }
+
     private static boolean isExpired(long issuedNanos) {
         return System.nanoTime() - issuedNanos > TOKEN_LIFE_NANOS;
     }
@@ -79,7 +87,7 @@ public final class OperatorAccess implements Extension {
     /** Logs a refusal, and returns the text for the client. */
     String refuse(String cause) {
         String text =
-                "Backups, membership changes, upgrades, recovery and the inspection of entities need an operator's certificate, and "
+                "Backups, membership changes, upgrades, recovery, the inspection of entities and discarding messages need an operator's certificate, and "
                         + cause
                         + ". Use the key store that \"config/make-certificates tls operator\" creates; see docs/operate/security.md";
         refusals.log("Permission denied", text);

@@ -72,6 +72,11 @@ public final class OperatorLogins {
                                 request -> new Authorized(token.get(), target.toStringWithoutAddress(), request)));
     }
 
+    /** Returns false if no node can require a login, because this system does not use TLS. */
+    public boolean mayBeNeeded() {
+        return keys.isPresent();
+    }
+
     /** Logs in at {@code node} if necessary, and returns the token; empty if the node needs none. */
     public CompletionStage<Optional<String>> token(Address node, Duration timeout) {
         if (keys.isEmpty()) {

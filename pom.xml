@@ -83,14 +83,20 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- Filled in by JaCoCo, see the profile coverage. -->
     <argLine/>
-    <!-- They wait for each other's nodes half of the time. -->
-    <tests.at-once>3</tests.at-once>
+    <!-- The test processes of a module. Each needs seconds to warm up, and .mvn/maven.config builds three modules at once. -->
+    <tests.at-once>1</tests.at-once>
     <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
     <tests.jit-level>1</tests.jit-level>
     <warnings.fail>true</warnings.fail>
     <!-- A JVM option that names the Logback configuration, for modules whose tests have none. -->
     <tests.logging/>
-    <!-- After which a test without a @Timeout of its own counts as hanging. -->
+    <!-- The folder for the output of each test class; see TestLog. If it is empty, the output goes to the console. -->
+    <tests.logs>target/test-logs</tests.logs>
+    <!-- Whether the tests tagged seeds try only a few; see Seeds. -->
+    <tests.few-seeds>true</tests.few-seeds>
+    <!-- If false, each test class is listed with its time. -->
+    <tests.quiet>true</tests.quiet>
+    <!-- The timeout of tagged tests without a @Timeout. Untagged tests have two minutes; see UntaggedTimeout. -->
     <tests.patience>20m</tests.patience>
     <!-- Tests that take long are left to the profiles thorough and long. -->
     <groups/>
@@ -353,13 +359,18 @@
         <version>3.6.1</version>
         <configuration>
           <!-- Level 1 would shrink the code cache to 48 MB, and each growth of the metaspace would cause a full collection. -->
-          <argLine>@{argLine} ${tests.logging} -Duitto.test.fork=${surefire.forkNumber} -Xmx2g -XX:TieredStopAtLevel=${tests.jit-level} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</argLine>
+          <argLine>@{argLine} ${tests.logging} -Duitto.test.logs=${tests.logs} -Duitto.test.few-seeds=${tests.few-seeds} -Duitto.test.fork=${surefire.forkNumber} -Xmx2g -XX:TieredStopAtLevel=${tests.jit-level} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
           <!-- Each test class has a process to itself while it runs. -->
           <forkCount>${tests.at-once}</forkCount>
           <trimStackTrace>false</trimStackTrace>
+          <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
+            <disable>${tests.quiet}</disable>
+          </statelessTestsetInfoReporter>
           <properties>
             <!-- A test that hangs is interrupted, and the stacks of all threads are printed. -->
             <configurationParameters>
+              junit.jupiter.extensions.autodetection.enabled = true
+              junit.jupiter.extensions.autodetection.include = org.uitto.*
               junit.jupiter.execution.timeout.default = ${tests.patience}
               junit.jupiter.execution.timeout.threaddump.enabled = true
               junit.jupiter.execution.timeout.mode = disabled_on_debug
@@ -375,15 +386,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.3.1</version>
-        <executions>
-          <execution>
-            <id>attach-sources</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -399,15 +401,6 @@
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
           </additionalJOptions>
         </configuration>
-        <executions>
-          <execution>
-            <id>attach-javadocs</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -423,14 +416,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -479,39 +464,79 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn verify -Pthorough: only the tests tagged thorough, without the checks of mvn verify. -->
+      <!-- mvn verify -Prelease: also checks the format, and builds the source and Javadoc jars. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>attach-sources</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>attach-javadocs</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn verify -Pthorough: only the tests tagged thorough or seeds. -->
       <id>thorough</id>
       <properties>
-        <groups>thorough</groups>
+        <groups>thorough,seeds</groups>
         <excludedGroups>long</excludedGroups>
-        <tests.at-once>2</tests.at-once>
+        <tests.few-seeds>false</tests.few-seeds>
+        <tests.quiet>false</tests.quiet>
         <!-- The longest are among the first then, and nothing waits for them in the end. -->
         <surefire.runOrder>reversealphabetical</surefire.runOrder>
-        <maven.source.skip>true</maven.source.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>
-      <!-- mvn verify -Plong: only the tests tagged long, without the checks of mvn verify. -->
+      <!-- mvn verify -Plong: only the tests tagged long. -->
       <id>long</id>
       <properties>
         <groups>long</groups>
         <excludedGroups/>
-        <tests.at-once>2</tests.at-once>
-        <maven.source.skip>true</maven.source.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+        <tests.logs/>
+        <tests.few-seeds>false</tests.few-seeds>
+        <tests.quiet>false</tests.quiet>
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Plibrary -pl runtime -am: compiles the library and installs it in the local repository; no tests, no checks. -->
+      <!-- mvn -Plibrary -pl runtime -am: compiles the library and installs it in the local repository, without the tests. -->
       <id>library</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <maven.source.skip>true</maven.source.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <defaultGoal>install</defaultGoal>

@@ -61,9 +61,13 @@ run_tests() {
   mvn -B "$@" 2>&1 | tee -a "$work/log" || status=$?
 }
 
-# Repeats the test runner's summaries and exits: the tests that failed, then one line for each module and set of tests.
+# Prints the slowest test classes, repeats the logs of the failed tests and the test runner's summaries, and exits.
 finish() {
   echo
+  echo "The slowest test classes:"
+  sed -n -E 's/.*Time elapsed: ([0-9.]+) s .*-- in (.*)/\1 s \2/p' "$work/log" | sort -rn | sed -n 1,30p
+  echo
+  sed -n '/^==== Log of the failed test/,/^==== End of the log/p' "$work/log" | cut -c 1-500 | sed -n 1,1000p
   sed -n -E '/^\[ERROR\] (Failures|Errors): *$/,/Tests run: /{/Tests run: /!p}' "$work/log" | cut -c 1-500
   grep -a -E '^\[(INFO|ERROR|WARNING)\] Tests run: [0-9]+, Failures: [0-9]+, Errors: [0-9]+, Skipped: [0-9]+$' "$work/log" || true
   exit "$status"

@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>org.uitto.persistence</module.name>
+    <tests.at-once>2</tests.at-once>
   </properties>
 
   <dependencies>

@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>org.uitto.runtime</module.name>
+    <!-- They wait for their nodes half of the time. -->
+    <tests.at-once>3</tests.at-once>
   </properties>
 
   <dependencies>
@@ -290,6 +292,7 @@
       <id>long</id>
       <properties>
         <tests.jit-level>4</tests.jit-level>
+        <tests.at-once>2</tests.at-once>
       </properties>
     </profile>
     <profile>

@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>org.uitto.samples</module.name>
+    <tests.at-once>2</tests.at-once>
     <shade.skip>false</shade.skip>
     <!-- The profiles thorough and long start hundreds of nodes, and so first create a class data archive for them. -->
     <nodes.archive-phase>none</nodes.archive-phase>

@@ -18,7 +18,7 @@
 
   <properties>
     <module.name>org.uitto.internal.testing</module.name>
-    <tests.at-once>1</tests.at-once>
+    <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>

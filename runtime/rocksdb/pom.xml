@@ -18,7 +18,6 @@
   <properties>
     <module.name>org.uitto.rocksdb</module.name>
     <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
-    <tests.at-once>1</tests.at-once>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 

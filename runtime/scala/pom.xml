@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>org.uitto.scala</module.name>
-    <tests.at-once>1</tests.at-once>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 

@@ -18,7 +18,6 @@
   <properties>
     <module.name>org.uitto.cli</module.name>
     <tests.logging>-Dlogback.configurationFile=../../runtime/src/test/resources/logback-test.xml</tests.logging>
-    <tests.at-once>1</tests.at-once>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
@@ -40,6 +39,12 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

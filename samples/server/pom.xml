@@ -18,7 +18,6 @@
   <properties>
     <module.name>org.uitto.server</module.name>
     <tests.logging>-Dlogback.configurationFile=../../runtime/src/test/resources/logback-test.xml</tests.logging>
-    <tests.at-once>1</tests.at-once>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 

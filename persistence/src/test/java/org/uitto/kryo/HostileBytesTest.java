@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.internal.testing.Seeds;
 
 /** Malformed input is rejected with a typed exception, and allocation is bounded by the input size. */
 final class HostileBytesTest extends CodecTest {
@@ -27,7 +28,7 @@ final class HostileBytesTest extends CodecTest {
     /** One byte can encode an object: an empty ArrayDeque takes 2 bytes and allocates about 100. */
     private static final long ALLOCATION_PER_BYTE = 128;
 
-    private static final int CASES = 100_000;
+    private static final int CASES = Seeds.count(5_000, 100_000);
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -127,6 +128,7 @@ final class HostileBytesTest extends CodecTest {
         assertTrue(worst <= 0, "allocated " + worst + " bytes more than the bound");
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void survivesRandomBytes() throws Exception {
         Random random = new Random(42);

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ import org.uitto.comparison.SagaProtocol.Task;
 import org.uitto.comparison.SagaProtocol.Variant;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.Models;
@@ -51,9 +53,10 @@ class SagaSimulationTest {
     private final Map<String, Set<String>> traces = new HashMap<>();
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("uitto.seeds", 10));
+        return LongStream.rangeClosed(1, Long.getLong("uitto.seeds", Seeds.count(1, 10)));
     }
 
+    @Tag(Seeds.TAG)
     @ParameterizedTest
     @MethodSource("seeds")
     void everyStepRunsOnceAndInOrderUnlessItsSenderIsTold(long seed) {

@@ -12,10 +12,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.internal.InMemoryLog;
 
 /** Tests that a follower's log converges to the leader's, and how many round trips that takes (paper §5.3). */
@@ -73,10 +75,11 @@ class LogRepairTest {
         return terms;
     }
 
+    @Tag(Seeds.TAG)
     @Test
     @DisplayName("C14 C15 any two logs converge, with at most one refusal per conflicting term and one to begin with")
     void anyTwoLogsConverge() {
-        for (int seed = 0; seed < 20_000; seed++) {
+        for (int seed = 0; seed < Seeds.count(2_000, 20_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int terms = 1 + random.nextInt(30);
             List<Long> common = new ArrayList<>();

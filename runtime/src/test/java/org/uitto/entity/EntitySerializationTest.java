@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -23,6 +24,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.EntityTimerDeadline;
 import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.wire.LayoutCheck;
@@ -106,6 +108,7 @@ class EntitySerializationTest {
         assertEquals(227, codec.idOf(two()));
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void aStateEncodesItsSliceRange() throws KryoSerializationException {
         EntityTable third = EntityTable.none(codec, new SliceRange(2, 3));
@@ -141,6 +144,7 @@ class EntitySerializationTest {
         check.truncations(timed);
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void importOffsetsFollowTheEntities() throws KryoSerializationException {
         EntityTable imported = two().withImport(1, "a", new ImportOffset("A|", 3, true))
@@ -158,6 +162,7 @@ class EntitySerializationTest {
         check.mutations(imported, 1);
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void rejectsACorruptState() throws KryoSerializationException {
         check.truncations(two());

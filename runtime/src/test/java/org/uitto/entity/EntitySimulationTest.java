@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
@@ -76,11 +77,12 @@ class EntitySimulationTest {
                 .check(Models.of(new PurseModel()));
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void eachEntityIsLinearizableAndIsolated() {
-        TestKitReport report = search(6);
+        TestKitReport report = search(Seeds.count(2, 6));
 
-        assertTrue(report.answeredCount() > 6 * 20, report::toString);
+        assertTrue(report.answeredCount() > Seeds.count(2, 6) * 20, report::toString);
     }
 
     @Tag("long")

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 
 /** Runs the {@link ErasureSimulation}. {@code -Duitto.erasure.seeds} sets the number of seeds of the longer test. */
 class ErasureSimulationTest {
@@ -13,9 +14,10 @@ class ErasureSimulationTest {
                 .mapToObj(seed -> () -> assertAll("seed " + seed, () -> new ErasureSimulation(seed).run())));
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void erasureSurvivesCrashes() {
-        run(1, 3);
+        run(1, Seeds.count(1, 3));
     }
 
     @Test

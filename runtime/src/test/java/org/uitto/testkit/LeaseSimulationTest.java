@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.lease.SimulatedHolder;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RoleObserver;
@@ -29,7 +31,7 @@ class LeaseSimulationTest {
     private static final List<NodeId> MEMBERS = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
 
     /** {@code -Duitto.simulation.lease-seeds=1000} for a long search. */
-    private static final int SEEDS = Integer.getInteger("uitto.simulation.lease-seeds", 15);
+    private static final int SEEDS = Integer.getInteger("uitto.simulation.lease-seeds", Seeds.count(1, 15));
 
     /** A client that repeatedly acquires the lease, holds it for a while and releases it. */
     private static final class Holder {
@@ -168,6 +170,7 @@ class LeaseSimulationTest {
         return condition.getAsBoolean();
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void noTwoHoldersRelyOnALeaseAtOnce() {
         int losses = 0;

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.Tallies.Note;
 import org.uitto.testkit.Tallies.Read;
@@ -93,15 +94,20 @@ class ReplicatedTestKitTest {
         assertReports(failure, "it was Notes[numbers=[]] when");
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void aStateThatIsChangedInPlaceIsLinearizable() {
-        kit(Tallies.AddsInPlace::new).allowingMutableState().seeds(1, 10).check(Models.of(new Tallies.Model()));
+        kit(Tallies.AddsInPlace::new)
+                .allowingMutableState()
+                .seeds(1, Seeds.count(2, 10))
+                .check(Models.of(new Tallies.Model()));
         kit(Tallies.AddsInPlace::new).allowingMutableState().seeds(1, 2).check(Models.sequential());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void repliesByTellAreLinearizable() {
-        kit(Tallies.RepliesByTell::new).seeds(1, 10).check(Models.of(new Tallies.Model()));
+        kit(Tallies.RepliesByTell::new).seeds(1, Seeds.count(2, 10)).check(Models.of(new Tallies.Model()));
         kit(Tallies.RepliesByTell::new).seeds(1, 2).check(Models.sequential());
     }
 
@@ -194,6 +200,7 @@ class ReplicatedTestKitTest {
                 kit.replay("7", Models.sequential()).text());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void runsAScriptedScenario() {
         TestKitReport report = ReplicatedTestKit.of("tally", Tallies::new)
@@ -212,10 +219,10 @@ class ReplicatedTestKitTest {
                             "carol", replyTo -> new Read(replyTo)); // Alice still takes the first node for the leader.
                     assertEquals(new Sum(8), seen);
                 })
-                .seeds(1, 10)
+                .seeds(1, Seeds.count(2, 10))
                 .check(Models.sequential());
 
-        assertEquals(30, report.answeredCount());
+        assertEquals(3 * Seeds.count(2, 10), report.answeredCount());
     }
 
     @Test

@@ -19,7 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.RecoveryCompleted;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.internal.support.SimulatedCorruption;
 import scala.Option;
@@ -100,9 +102,10 @@ class SimulatedDiskTest {
         assertTrue(survivors.size() > 5, survivors::toString);
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void neverLosesWhatWasAcknowledged() {
-        for (long seed = 1; seed <= 100; seed++) {
+        for (long seed = 1; seed <= Seeds.count(10, 100); seed++) {
             begin(seed, SimulationConfig.defaults());
             disk().conditions(DiskConditions.drawn(world.random("swarm")));
             startWriter();

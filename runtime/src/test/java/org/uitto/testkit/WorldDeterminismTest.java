@@ -16,39 +16,43 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 
 /** The same seed always produces the same run. */
 class WorldDeterminismTest {
     private static final SimulationConfig SERIALIZING = SimulationConfig.of(ConfigFactory.parseString(
             "uitto.simulation.journal.test-serialization = on, pekko.actor.allow-java-serialization = on"));
 
+    @Tag(Seeds.TAG)
     @Test
     void repeatsARunOfTheSameSeed() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.count(2, 20); seed++) {
             assertEquals(run(seed), run(seed), "seed " + seed);
         }
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void runsDifferentlyForEachSeed() {
         Set<String> runs = new HashSet<>();
-        for (long seed = 1; seed <= 50; seed++) {
+        for (long seed = 1; seed <= Seeds.count(3, 50); seed++) {
             runs.add(run(seed));
         }
 
-        assertEquals(50, runs.size());
+        assertEquals(Seeds.count(3, 50), runs.size());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void repeatsARunWhileOtherWorldsRunOnOtherThreads() throws Exception {
         List<String> alone = new ArrayList<>();
-        for (long seed = 1; seed <= 12; seed++) {
+        for (long seed = 1; seed <= Seeds.count(4, 12); seed++) {
             alone.add(run(seed));
         }
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {
             List<Future<String>> together = new ArrayList<>();
-            for (long seed = 1; seed <= 12; seed++) {
+            for (long seed = 1; seed <= Seeds.count(4, 12); seed++) {
                 long each = seed;
                 together.add(threads.submit(() -> run(each)));
             }

@@ -11,12 +11,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 
 /** Checks a serializer against golden bytes, every truncation of them, and random corruption. */
 public final class LayoutCheck {
-    private static final int MUTATIONS = 20_000;
+    private static final int MUTATIONS = Seeds.count(1_000, 20_000);
     private static final long ALLOWED_BYTES = 256 * 1024;
 
     private final KryoCodec codec;

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -39,6 +40,7 @@ import org.uitto.core.PeerMessage.RequestVoteReply;
 import org.uitto.core.PeerMessage.Stored;
 import org.uitto.core.PeerMessage.TimeoutNow;
 import org.uitto.core.Quiescent;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.log.Configuration;
@@ -201,6 +203,7 @@ class WireLayoutTest {
         }
     }
 
+    @Tag(Seeds.TAG)
     @Test
     @DisplayName("L4 heartbeats of several groups are encoded consecutively")
     void mergedHeartbeatsAreEncodedConsecutively() throws KryoSerializationException {
@@ -213,6 +216,7 @@ class WireLayoutTest {
         check.mutations(two, MERGED);
     }
 
+    @Tag(Seeds.TAG)
     @Test
     @DisplayName("L4 the encoding of quiescence messages is stable")
     void quiescenceMessageEncodingIsStable() throws KryoSerializationException {
@@ -236,6 +240,7 @@ class WireLayoutTest {
         check.mutations(heard, QUIESCENT_GROUPS_HEARD);
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void clockMessageEncodingIsStable() throws KryoSerializationException {
         ClockMessage reply = new ClockMessage(new Contact("b", 1), -1, Map.of(new Contact("c", 1), 0x0102L));
@@ -245,6 +250,7 @@ class WireLayoutTest {
         check.mutations(reply, 119);
     }
 
+    @Tag(Seeds.TAG)
     @Test
     @DisplayName("L4 the encoding of the group list request and its reply is stable")
     void groupListEncodingIsStable() throws KryoSerializationException {
@@ -272,6 +278,7 @@ class WireLayoutTest {
         check.truncations(envelope(message));
     }
 
+    @Tag(Seeds.TAG)
     @ParameterizedTest
     @MethodSource("messages")
     void corruptBytesGiveAnErrorOrAMessage(PeerMessage message, String hex) throws KryoSerializationException {

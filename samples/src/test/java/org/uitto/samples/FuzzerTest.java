@@ -10,21 +10,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.samples.fuzz.FuzzTarget;
 
 /** Runs each fuzz target on its seeds and on a fixed set of mutations. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FuzzerTest {
-    private static final int MUTATIONS = 300;
+    private static final int MUTATIONS = Seeds.count(20, 300);
     private static final byte[] EDGE_VALUES = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff};
 
     static Stream<String> targets() {
         return Fuzzer.TARGETS.keySet().stream().sorted();
     }
 
+    @Tag(Seeds.TAG)
     @ParameterizedTest
     @MethodSource("targets")
     void acceptsItsSeedsAndSurvivesMutations(String name) throws IOException {

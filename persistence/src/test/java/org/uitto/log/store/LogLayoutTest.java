@@ -12,9 +12,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializationException;
@@ -142,6 +144,7 @@ class LogLayoutTest {
         check.truncations(event);
     }
 
+    @Tag(Seeds.TAG)
     @ParameterizedTest
     @MethodSource("events")
     void corruptBytesGiveAnErrorOrAnEvent(LogMutations event) throws KryoSerializationException {

@@ -22,13 +22,16 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
 /** Checks properties of the plans for many random clusters. */
+@Tag(Seeds.TAG)
 class PlannerTest {
-    private static final int CLUSTERS = 3_000;
+    private static final int CLUSTERS = Seeds.count(200, 3_000);
 
     /**
      * A cluster and its balancing goal.

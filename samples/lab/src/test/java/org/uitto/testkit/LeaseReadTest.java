@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.raft.SimulatedClient;
 import org.uitto.laboratory.simulate.raft.Workload;
 import org.uitto.log.NodeId;
@@ -38,7 +39,7 @@ class LeaseReadTest {
     private static final long SEEDS = 12;
 
     /** One of these seeds detects a lease that is too long. */
-    private static final long FIRST_SEEDS = 4;
+    private static final int FIRST_SEEDS = 4;
 
     /** One run of a seed. */
     private static final class Run {
@@ -148,10 +149,11 @@ class LeaseReadTest {
         }
     }
 
+    @Tag(Seeds.TAG)
     @Test
     @DisplayName("F4 F5 lease reads are linearizable while clock drift stays within the configured bound")
     void leaseReadsAreLinearizable() {
-        read(1, FIRST_SEEDS);
+        read(1, Seeds.count(1, FIRST_SEEDS));
     }
 
     @Tag("long")

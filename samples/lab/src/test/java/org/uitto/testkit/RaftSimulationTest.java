@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.raft.RaftRun;
 
 /**
@@ -24,10 +25,10 @@ import org.uitto.laboratory.simulate.raft.RaftRun;
 class RaftSimulationTest {
     private static final long SEEDS = 2000;
 
-    private static final long FIRST_SEEDS = 100;
+    private static final long FIRST_SEEDS = Seeds.count(5, 100);
 
     /** The number of seeds that are replayed from their recorded plan. */
-    private static final long REPEATED_SEEDS = Long.getLong("uitto.simulation.repeated-seeds", 8);
+    private static final long REPEATED_SEEDS = Long.getLong("uitto.simulation.repeated-seeds", Seeds.count(1, 8));
 
     private static SimulationSearch.Result search(long first, long count) throws InterruptedException {
         int threads = Runtime.getRuntime().availableProcessors();
@@ -37,6 +38,7 @@ class RaftSimulationTest {
         return result;
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void invariantsHoldUnderTheFirstSeeds() throws Exception {
         assertEquals(FIRST_SEEDS, search(1, FIRST_SEEDS).seedCount());
@@ -51,6 +53,7 @@ class RaftSimulationTest {
         assertEquals(count, search(first, count).seedCount());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void replayingARecordedPlanGivesTheSameRun() {
         for (long seed = 1; seed <= REPEATED_SEEDS; seed++) {

@@ -108,7 +108,12 @@ class PageCodeTest {
     }
 
     private static boolean exists(String name, String poms) throws IOException {
-        return poms.contains("<id>" + name + "</id>") || poms.contains("<module>" + name + "</module>") || isTest(name);
+        return poms.contains("<id>" + name + "</id>")
+                || poms.contains("<module>" + name + "</module>")
+                || isTest(name)
+                || MODULES.stream()
+                        .anyMatch(module -> Files.isDirectory(
+                                module.resolve("src/test/java").resolve(name)));
     }
 
     /** Whether there is a test class of this name. */

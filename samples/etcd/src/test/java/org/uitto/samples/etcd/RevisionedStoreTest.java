@@ -18,6 +18,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Answer;
@@ -77,11 +78,12 @@ class RevisionedStoreTest {
         return List.of(range("b", "d", 0), put(key(random), "t"), range("a", "z", 0));
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void matchesTheModelUnderFaults() {
-        TestKitReport report = busyStore().seeds(1, 12).check(Models.of(new ReferenceModel()));
+        TestKitReport report = busyStore().seeds(1, Seeds.count(2, 12)).check(Models.of(new ReferenceModel()));
 
-        assertTrue(report.answeredCount() > 100, report::toString);
+        assertTrue(report.answeredCount() > Seeds.count(16, 100), report::toString);
     }
 
     @Tag("long")
@@ -105,6 +107,7 @@ class RevisionedStoreTest {
         assertNull(store.handle(state, new RevisionedStore.Tick()).state().lease(7));
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void expiresALeaseAndItsKeysUnlessKeptAlive() {
         Store[] seen = {Store.EMPTY};
@@ -143,7 +146,7 @@ class RevisionedStoreTest {
                     assertEquals(0, seen[0].leases().size());
                     assertTrue(seen[0].latest().keys().isEmpty());
                 })
-                .seeds(1, 5)
+                .seeds(1, Seeds.count(1, 5))
                 .check(Models.none());
     }
 }

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.pattern.StatusReply;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.replicated.Timers;
 import org.uitto.samples.seats.Seats.Buy;
 import org.uitto.samples.seats.Seats.Command;
@@ -56,6 +58,7 @@ class SeatsTest {
         assertEquals(List.of(new Sold("12a", "Ann")), sold.events());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void aHoldExpiresEvenAfterAFailover() {
         ReplicatedTestKit.of("seats", () -> new Seats(MIDNIGHT, ticket -> {}))
@@ -70,10 +73,11 @@ class SeatsTest {
                     StatusReply<String> yes = run.done("bob", replyTo -> new Hold("12a", "Bob", replyTo));
                     assertTrue(yes.isSuccess());
                 })
-                .seeds(1, 3)
+                .seeds(1, Seeds.count(1, 3))
                 .check(Models.none());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void retriesPrintingUntilItIsConfirmed() {
         List<Ticket> printed = new ArrayList<>();
@@ -85,7 +89,7 @@ class SeatsTest {
                     run.crash(run.leader());
                     run.await("the ticket once more", () -> printed.contains(new Ticket("12a", "Ann")));
                 })
-                .seeds(1, 3)
+                .seeds(1, Seeds.count(1, 3))
                 .check(Models.none());
 
         ReplicatedBehaviorTestKit<Command, Event, State> seats =

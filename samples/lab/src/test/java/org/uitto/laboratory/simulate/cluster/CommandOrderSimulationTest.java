@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.cluster.HashChain.Command;
 import org.uitto.laboratory.simulate.cluster.HashChain.Response;
 import org.uitto.log.NodeId;
@@ -33,7 +34,7 @@ import org.uitto.testkit.internal.invariants.CommandInvariants;
 
 /** Runs commands whose effects depend on their order through the test kit, for a single actor and for entities. */
 class CommandOrderSimulationTest {
-    private static final int QUICK_SEEDS = 20;
+    private static final int QUICK_SEEDS = Seeds.count(2, 20);
     private static final int COMMANDS_EACH = 30;
 
     static ReplicatedTestKit<Command, ?, ?> actor() {
@@ -78,11 +79,13 @@ class CommandOrderSimulationTest {
         assertEquals(count, result.seedCount());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void commandsOfAnActorKeepTheInvariants() throws InterruptedException {
         search(actor(), 1, QUICK_SEEDS);
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void commandsOfEntitiesKeepTheInvariants() throws InterruptedException {
         search(entities(), 1 + QUICK_SEEDS, QUICK_SEEDS);
@@ -117,6 +120,7 @@ class CommandOrderSimulationTest {
                 .check(Models.sequential());
     }
 
+    @Tag(Seeds.TAG)
     @Test
     void noCommandFailsWhenTheLeaderChanges() {
         AtomicInteger runCount = new AtomicInteger();
@@ -132,6 +136,7 @@ class CommandOrderSimulationTest {
         assertEquals(QUICK_SEEDS * COMMANDS_EACH, report.answeredCount());
     }
 
+    @Tag("thorough")
     @Test
     void repliesKeepTheirOrderWhenAClientBecomesReachableAgain() {
         TestKitReport report = afterLostReplies((run, leader) -> {

@@ -11,9 +11,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.trace.TraceEvent.State;
 import org.uitto.testkit.ProtocolTraceRun;
 import org.uitto.testkit.internal.support.InjectedBug;
@@ -23,9 +25,10 @@ class ProtocolTraceTest {
     private static final int COUNT = 400;
     private static final List<TraceEvent> TRACE = ProtocolTraceRecorder.events(1, COUNT, InjectedBug.NONE);
 
+    @Tag(Seeds.TAG)
     @Test
     void everyTraceCoversElectionReplicationCrashAndRestart() {
-        for (long seed = 1; seed <= 40; seed++) {
+        for (long seed = 1; seed <= Seeds.count(3, 40); seed++) {
             List<TraceEvent> trace = ProtocolTraceRecorder.events(seed, COUNT, InjectedBug.NONE);
 
             TraceSpecification.validate(trace);
